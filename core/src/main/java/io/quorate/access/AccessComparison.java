@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class AccessComparison {
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
                     gap.subject(),
-                    "could not be read: " + gap.kind() + " (" + gap.cause() + ")",
+                    Reasons.from("could not be read: " + gap.kind() + " (" + gap.cause() + ")", gap.cause()),
                     remedy(gap),
                     List.of()));
         }

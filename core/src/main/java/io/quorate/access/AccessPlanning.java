@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.Approval;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.text.Reasons;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -149,7 +151,9 @@ final class AccessPlanning {
                 .collect(Collectors.joining(" and "));
         return lacking.isEmpty()
                 ? Optional.empty()
-                : Optional.of("consent to " + lacking + " is required for " + drift.subject());
+                : Optional.of(Reasons.typed(
+                        "consent to " + lacking + " is required for " + drift.subject(),
+                        ConsentRequiredException::new));
     }
 
     private static boolean isUnsupported(AccessDrift drift) {

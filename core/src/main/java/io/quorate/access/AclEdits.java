@@ -5,6 +5,7 @@ import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.AclHosts;
 import io.quorate.internal.Slips;
+import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ final class AclEdits {
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
                     gap.subject(),
-                    "could not be read: " + gap.kind() + " (" + gap.cause() + ")",
+                    Reasons.from("could not be read: " + gap.kind() + " (" + gap.cause() + ")", gap.cause()),
                     "nothing is changed unless the ACLs can be read",
                     List.of()));
         }

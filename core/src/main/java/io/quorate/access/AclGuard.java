@@ -3,6 +3,8 @@ package io.quorate.access;
 
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
+import io.quorate.error.ConsentRequiredException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.topic.Risk;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -106,9 +108,11 @@ final class AclGuard {
                         .isPresent()) {
             return Optional.empty();
         }
-        return Optional.of("it would now be the first ACL on " + AclText.describe(acl.pattern())
-                + ", which may lock out all other principals (allow.everyone.if.no.acl.found); consent to "
-                + consent.risk() + " is required for " + consent.subject());
+        return Optional.of(Reasons.typed(
+                "it would now be the first ACL on " + AclText.describe(acl.pattern())
+                        + ", which may lock out all other principals (allow.everyone.if.no.acl.found); consent to "
+                        + consent.risk() + " is required for " + consent.subject(),
+                ConsentRequiredException::new));
     }
 
     private static Optional<String> opens(ResourcePattern pattern, Open brokers) {
@@ -123,7 +127,9 @@ final class AclGuard {
         AccessConsent consent = consentToOpen(pattern);
         return brokers.isGiven().test(consent)
                 ? Optional.empty()
-                : Optional.of(risk + "declare an ACL for it, or consent to " + consent.risk() + " for '"
-                        + consent.subject() + "'");
+                : Optional.of(Reasons.typed(
+                        risk + "declare an ACL for it, or consent to " + consent.risk() + " for '" + consent.subject()
+                                + "'",
+                        ConsentRequiredException::new));
     }
 }

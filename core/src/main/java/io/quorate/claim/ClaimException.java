@@ -4,6 +4,7 @@ package io.quorate.claim;
 import io.quorate.cluster.Claim;
 import io.quorate.cluster.Gap;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +16,7 @@ public final class ClaimException extends KafkaOperationException {
     private final transient Optional<Gap> gap;
 
     ClaimException(String message, List<Claim> rivals, Optional<Gap> gap) {
-        super(message, null);
+        super(Reasons.from(message, gap.stream().map(Gap::cause)), null);
         this.rivals = rivals;
         this.gap = gap;
     }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.text.Reasons;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
+
 /**
  * Something that could not be read from the cluster, and why.
  *
@@ -30,6 +34,13 @@ public record Gap(String subject, Kind kind, String cause) {
 
     private static final String TOPIC = "topic ";
     private static final String NEEDS_CLIENT = "needs kafka-clients ";
+
+    /** Creates a gap. Where Kafka gave no error, the kind decides the cause of an exception for it. */
+    public Gap {
+        if (kind == Kind.DENIED || kind == Kind.UNREACHABLE) {
+            cause = Reasons.typed(cause, kind == Kind.DENIED ? AuthorizationException::new : TimeoutException::new);
+        }
+    }
 
     /**
      * Returns the subject of a gap that a whole topic leaves.
@@ -82,8 +93,9 @@ public record Gap(String subject, Kind kind, String cause) {
     public String describe() {
         // What is not found may never have existed, as after a typo.
         if (kind == Kind.VANISHED) {
-            return subject + ": " + (cause.startsWith("not found") ? cause : "not found (" + cause + ")");
+            return Reasons.from(
+                    subject + ": " + (cause.startsWith("not found") ? cause : "not found (" + cause + ")"), cause);
         }
-        return subject + ": " + kind + " (" + cause + ")";
+        return Reasons.from(subject + ": " + kind + " (" + cause + ")", cause);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.error.ClusterReadException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -38,6 +39,20 @@ public sealed interface Observed<T> {
      */
     default T orElse(T other) {
         return value().orElse(other);
+    }
+
+    /**
+     * Returns what was read, and throws if any of it is missing. Only parts that are {@link Gap.Kind#UNSUPPORTED} may
+     * be, such as fenced brokers before Kafka 4.0, because no retry or ACL would bring them.
+     *
+     * @return the value
+     * @throws ClusterReadException with the other gaps, or with any gap if nothing was read
+     */
+    default T orElseThrow() {
+        List<Gap> missing = gaps().stream()
+                .filter(gap -> value().isEmpty() || gap.kind() != Gap.Kind.UNSUPPORTED)
+                .toList();
+        return value().filter(any -> missing.isEmpty()).orElseThrow(() -> new ClusterReadException(missing));
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.Collections;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
  * Whether a topic listing is complete. Kafka omits the topics that the principal may not describe, without an error, so a decision about
@@ -66,8 +68,10 @@ public final class TopicVisibility {
                 Optional.of(new Gap(
                         SUBJECT,
                         Gap.Kind.DENIED,
-                        "the topic list is partial: brokers host hidden topics (" + names
-                                + "). Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it")),
+                        Reasons.typed(
+                                "the topic list is partial: brokers host hidden topics (" + names
+                                        + "). Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it",
+                                TopicAuthorizationException::new))),
                 false);
     }
 
@@ -87,7 +91,10 @@ public final class TopicVisibility {
         String cause = "cannot verify that the topic list is complete (" + reason.subject() + ": " + reason.cause()
                 + "). " + remedy;
         return new TopicVisibility(
-                Status.UNKNOWN, Set.of(), Optional.of(new Gap(SUBJECT, reason.kind(), cause)), !singledOut);
+                Status.UNKNOWN,
+                Set.of(),
+                Optional.of(new Gap(SUBJECT, reason.kind(), Reasons.from(cause, reason.cause()))),
+                !singledOut);
     }
 
     /** {@return {@code ASSUMED_COMPLETE} if this is {@code UNKNOWN}, unless an ACL is known to hide a particular name; otherwise this} */

@@ -12,6 +12,7 @@ import io.quorate.internal.RetentionPins;
 import io.quorate.internal.RetentionReset;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.text.Reasons;
 import io.quorate.topic.ConfigRisk;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /** Decides what a change would do, and what speaks against it. */
 final class ConfigPlanner {
@@ -56,13 +58,16 @@ final class ConfigPlanner {
     private void checkKeys() {
         ConfigUpdate change = basis.change();
         change.edits().forEach((key, wanted) -> ConfigKeys.objection(seen, key, wanted, change)
+                .map(reason -> Reasons.typed(reason, InvalidConfigurationException::new))
                 .ifPresent(refusals::add));
         if (Resources.isTopic(resource) && seen.topic().isEmpty()) {
-            refusals.add("the topic could not be described: "
-                    + seen.state().topics().gaps().stream()
-                            .map(Gap::describe)
-                            .findFirst()
-                            .orElse("it does not exist"));
+            refusals.add(Reasons.from(
+                    "the topic could not be described: "
+                            + seen.state().topics().gaps().stream()
+                                    .map(Gap::describe)
+                                    .findFirst()
+                                    .orElse("it does not exist"),
+                    seen.state().topics().gaps().stream().map(Gap::cause)));
         }
         if (Resources.isTopic(resource)) {
             basis.writes().forEach((key, wanted) -> InternalTopics.objection(resource.name(), key, wanted)

@@ -2,14 +2,17 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
@@ -24,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +50,7 @@ final class ConfigRun {
         String subject = Resources.subject(plan.resource());
         String what = "change the configs of " + subject;
         if (!plan.refusals().isEmpty()) {
-            return WriteOutcome.refused(what, String.join("; ", plan.refusals()));
+            return WriteOutcome.refused(what, Reasons.join("; ", plan.refusals()));
         }
         SeenConfigs seen;
         try {
@@ -54,7 +58,7 @@ final class ConfigRun {
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (KafkaOperationException e) {
-            return WriteOutcome.refused(what, String.valueOf(e.getMessage()));
+            return WriteOutcome.refused(what, Reasons.causedBy(String.valueOf(e.getMessage()), e));
         }
         ConfigPlan fresh = replan(plan, seen);
         Optional<String> objection = objection(plan, fresh, seen, accepted);
@@ -99,10 +103,10 @@ final class ConfigRun {
     static Optional<String> objection(ConfigPlan plan, ConfigPlan fresh, SeenConfigs seen, Set<Risk> accepted) {
         Optional<String> other = plan.basis().otherResource(seen);
         if (other.isPresent()) {
-            return other;
+            return other.map(reason -> Reasons.typed(reason, OutdatedPlanException::new));
         }
         if (!fresh.refusals().isEmpty()) {
-            return Optional.of(String.join("; ", fresh.refusals()));
+            return Optional.of(Reasons.join("; ", fresh.refusals()));
         }
         List<String> stale = new ArrayList<>(plan.basis().changedByOthers(seen));
         if (!fresh.basis().isDone()) {
@@ -121,7 +125,8 @@ final class ConfigRun {
                     .toList()));
         }
         if (!stale.isEmpty()) {
-            return Optional.of("the plan is stale (" + String.join("; ", stale) + "); plan again");
+            return Optional.of(Reasons.typed(
+                    "the plan is stale (" + String.join("; ", stale) + "); plan again", OutdatedPlanException::new));
         }
         List<Risk> lacking =
                 fresh.risks().stream().filter(risk -> !accepted.contains(risk)).toList();
@@ -130,12 +135,14 @@ final class ConfigRun {
                 .toList();
         return lacking.isEmpty()
                 ? Optional.empty()
-                : Optional.of("there is no consent to " + lacking + "; to accept that, pass it to apply(plan, ...)\n  "
-                        + String.join("\n  ", ConfigPlan.lines(risky))
-                        // A risk may come only from what could not be seen.
-                        + fresh.notes().stream()
-                                .map(note -> "\n  Note: " + note)
-                                .collect(Collectors.joining()));
+                : Optional.of(Reasons.typed(
+                        "there is no consent to " + lacking + "; to accept that, pass it to apply(plan, ...)\n  "
+                                + String.join("\n  ", ConfigPlan.lines(risky))
+                                // A risk may come only from what could not be seen.
+                                + fresh.notes().stream()
+                                        .map(note -> "\n  Note: " + note)
+                                        .collect(Collectors.joining()),
+                        ConsentRequiredException::new));
     }
 
     private static Stream<String> hazards(ConfigPlan.Effect effect) {
@@ -178,9 +185,12 @@ final class ConfigRun {
         if (!missing.last().isEmpty()) {
             return new WriteOutcome(
                     false,
-                    "Not confirmed: the cluster " + (wrote ? "accepted" : "already had") + " the change of " + subject
-                            + ", but brokers did not report it within " + SEEN_WITHIN.toSeconds() + " s: "
-                            + String.join("; ", missing.last()));
+                    Reasons.typed(
+                            "Not confirmed: the cluster " + (wrote ? "accepted" : "already had") + " the change of "
+                                    + subject
+                                    + ", but brokers did not report it within " + SEEN_WITHIN.toSeconds() + " s: "
+                                    + String.join("; ", missing.last()),
+                            TimeoutException::new));
         }
         List<String> lines =
                 new ArrayList<>(List.of(wrote ? "Changed " + subject + ":" : "Nothing to change on " + subject + "."));

@@ -7,6 +7,7 @@ import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.Redaction;
 import io.quorate.internal.RetentionPins;
+import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -138,7 +139,7 @@ final class PlanBasis {
         List<String> values = secrets.stream()
                 .flatMap(key -> writes.getOrDefault(key, Optional.empty()).stream())
                 .toList();
-        return Redaction.hideSecrets(text, values, 1);
+        return Reasons.from(Redaction.hideSecrets(text, values, 1), text);
     }
 
     /** Why the resource is not the one that was planned for. */

@@ -5,9 +5,11 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.Approval;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlanFacts;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
@@ -185,8 +187,10 @@ public final class ElectionPlan implements Plan {
                 .map(topic -> new Gap(
                         Gap.topicSubject(topic),
                         Gap.Kind.FAILED,
-                        "an unclean election loses the records that the new leader lacks; to accept that, pass new TopicConsent(\""
-                                + topic + "\", Risk.DATA_LOSS)"));
+                        Reasons.typed(
+                                "an unclean election loses the records that the new leader lacks; to accept that, pass new TopicConsent(\""
+                                        + topic + "\", Risk.DATA_LOSS)",
+                                ConsentRequiredException::new)));
         return Stream.concat(problems.stream(), missing).toList();
     }
 

@@ -8,6 +8,7 @@ import io.quorate.internal.InternalTopics;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
 import java.util.ArrayList;
@@ -117,7 +118,8 @@ public final class ElectionResult implements OperationResult {
                 .forEach(gap -> lines.add(
                         "The list of offsets committed beyond the new log end may be incomplete. Could not read "
                                 + gap.describe()));
-        return String.join("\n", Repeats.similar(lines));
+        return Reasons.from(
+                String.join("\n", Repeats.similar(lines)), failures.stream().map(Gap::cause));
     }
 
     /** {@return the result as JSON, with {@code elected}, {@code notNeeded}, {@code failures} and {@code commitsBeyondEnd}} */

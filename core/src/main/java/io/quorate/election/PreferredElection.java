@@ -8,6 +8,7 @@ import io.quorate.internal.ByPartition;
 import io.quorate.internal.Partitions;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PreferredLeaders;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.Section;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 
 /** One preferred leader election: elects in batches until the brokers report each leader, or nothing has changed for a call timeout. */
 final class PreferredElection {
@@ -119,15 +121,19 @@ final class PreferredElection {
                         name,
                         ElectionReader.failure(
                                 name,
-                                "its preferred leader, broker " + preferred
-                                        + ", is not in the ISR; try again when it has caught up"));
+                                Reasons.typed(
+                                        "its preferred leader, broker " + preferred
+                                                + ", is not in the ISR; try again when it has caught up",
+                                        PreferredLeaderNotAvailableException::new)));
             } else {
                 fail(
                         name,
                         ElectionReader.failure(
                                 name,
-                                "its preferred leader, broker " + preferred
-                                        + ", is offline; start it, or decommission it if it is permanently lost"));
+                                Reasons.typed(
+                                        "its preferred leader, broker " + preferred
+                                                + ", is offline; start it, or decommission it if it is permanently lost",
+                                        PreferredLeaderNotAvailableException::new)));
             }
         }
     }

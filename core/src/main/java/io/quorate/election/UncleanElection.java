@@ -9,11 +9,13 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.election.ElectionPlan.Choice;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.Partitions;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.Section;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,8 +55,10 @@ final class UncleanElection {
                     List.of(new Gap(
                             "plan",
                             Gap.Kind.FAILED,
-                            "it is for cluster " + plan.clusterId() + ", but this is " + state.clusterId()
-                                    + "; check bootstrap.servers")));
+                            Reasons.typed(
+                                    "it is for cluster " + plan.clusterId() + ", but this is " + state.clusterId()
+                                            + "; check bootstrap.servers",
+                                    OutdatedPlanException::new))));
         }
         UncleanPlanning now =
                 reader.planning(state, open.keySet(), plan.basis().planning().wanted());
@@ -214,11 +218,15 @@ final class UncleanElection {
     }
 
     private static Gap stale(TopicPartition name, String change) {
-        return ElectionReader.failure(name, "not elected, because the plan is stale: " + change + "; plan again");
+        return ElectionReader.failure(
+                name,
+                Reasons.typed(
+                        "not elected, because the plan is stale: " + change + "; plan again",
+                        OutdatedPlanException::new));
     }
 
     private static Gap explained(TopicPartition name, String what, KafkaException error) {
         Gap gap = AdminErrors.gap(name.toString(), error);
-        return new Gap(gap.subject(), gap.kind(), what + gap.cause());
+        return new Gap(gap.subject(), gap.kind(), Reasons.concat(what, gap.cause()));
     }
 }

@@ -2,13 +2,16 @@
 package io.quorate.error;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Something that the caller asked for, such as the configs of a topic or a group, does not exist or could not be read. */
 public final class ClusterReadException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Gap gap;
+    private final transient List<Gap> gaps;
 
     /**
      * Creates an exception.
@@ -17,12 +20,31 @@ public final class ClusterReadException extends KafkaOperationException {
      * @param cause what Kafka said, or {@code null}
      */
     public ClusterReadException(Gap gap, @Nullable Throwable cause) {
-        super("Could not read " + gap.subject() + ": " + gap.cause(), cause);
-        this.gap = gap;
+        super(message(gap), cause);
+        this.gaps = List.of(gap);
+    }
+
+    /**
+     * Creates an exception for several gaps.
+     *
+     * @param gaps what could not be read, and why; at least one
+     */
+    public ClusterReadException(List<Gap> gaps) {
+        super(Reasons.concat(message(gaps.get(0)), Text.more(gaps.size() - 1, "; ")), null);
+        this.gaps = List.copyOf(gaps);
+    }
+
+    private static String message(Gap gap) {
+        return Reasons.concat("Could not read ", gap.subject(), ": ", gap.cause());
+    }
+
+    /** {@return everything that could not be read, starting with {@link #gap()}} */
+    public List<Gap> gaps() {
+        return gaps;
     }
 
     /** {@return what could not be read; of the kind {@link Gap.Kind#VANISHED} if the topic or group does not exist} */
     public Gap gap() {
-        return gap;
+        return gaps.get(0);
     }
 }

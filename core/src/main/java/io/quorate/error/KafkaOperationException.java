@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.error;
 
+import io.quorate.internal.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Expected outcomes are values, not exceptions. The message of each subclass says what was not done and to what, what
  * was seen, and what to do about it.
+ *
+ * <p>If something exists, or is missing, denied, invalid, in use or unreachable, {@link #getCause()} has the type that
+ * {@code Admin} uses for that, even if Quorate noticed first; for an active group, {@code GroupNotEmptyException}. A missing
+ * consent is a {@link ConsentRequiredException}, and a stale plan an {@link OutdatedPlanException}. Of several such
+ * failures, the first is the cause. Rely only on its type. Other refusals may have no cause.
  */
 public abstract class KafkaOperationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -19,6 +25,6 @@ public abstract class KafkaOperationException extends RuntimeException {
      * @param cause what Kafka said, or {@code null}
      */
     protected KafkaOperationException(String message, @Nullable Throwable cause) {
-        super(message, cause);
+        super(message, cause != null ? cause : Reasons.cause(message));
     }
 }

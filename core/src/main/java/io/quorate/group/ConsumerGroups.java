@@ -28,7 +28,7 @@ import org.apache.kafka.clients.admin.Admin;
  * Connect workers.
  *
  * <pre>{@code
- * for (ConsumerGroup group : quorate.groups().observe().orElse(Map.of()).values()) {
+ * for (ConsumerGroup group : quorate.groups().observe().orElseThrow().values()) {
  *     System.out.println(group.describe()); // state, members, lag
  * }
  * }</pre>

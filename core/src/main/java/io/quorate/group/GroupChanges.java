@@ -11,6 +11,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.records.PrecedingRecords;
+import io.quorate.internal.text.Reasons;
 import io.quorate.records.Records;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
@@ -31,6 +32,7 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
  * Changes consumer, share and Streams groups: resets offsets, deletes groups and committed offsets, and removes members. A reset
@@ -284,7 +286,10 @@ public final class GroupChanges {
             ConsumerGroupDescription group = describe(groupId);
             if (DescribedGroups.phase(group) == GroupPhase.DEAD) {
                 // What brokers before 4.0 say of a group that does not exist.
-                return List.of(new Gap(subject, Gap.Kind.VANISHED, "Group " + groupId + " not found."));
+                return List.of(new Gap(
+                        subject,
+                        Gap.Kind.VANISHED,
+                        Reasons.typed("Group " + groupId + " not found.", GroupIdNotFoundException::new)));
             }
             // Kafka's client rejects the request for an empty group.
             if (!group.members().isEmpty()) {

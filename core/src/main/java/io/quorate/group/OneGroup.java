@@ -7,6 +7,7 @@ import io.quorate.error.ClusterReadException;
 import io.quorate.internal.TextTable;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /** Reads a group by its id, and shows it as a table. */
 final class OneGroup {
@@ -45,7 +47,9 @@ final class OneGroup {
                             .orElse(new Gap(
                                     "group " + groupId,
                                     Gap.Kind.VANISHED,
-                                    "it does not exist; check the name and the cluster")));
+                                    Reasons.typed(
+                                            "it does not exist; check the name and the cluster",
+                                            GroupIdNotFoundException::new))));
         }
         Observed<Map<String, ConsumerGroup>> read =
                 reader.read(Map.of(groupId, group), List.of(), calls.leaders(List.of()));

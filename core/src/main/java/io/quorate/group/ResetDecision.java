@@ -4,6 +4,7 @@ package io.quorate.group;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -167,7 +168,7 @@ final class ResetDecision {
 
     /** Kafka says "This server does not host this topic-partition" for a misspelt topic. */
     private static String why(Gap gap) {
-        return gap.describe()
+        String text = gap.describe()
                 + switch (gap.kind()) {
                     case VANISHED -> "; check that the topic and the partition exist";
                     case UNREACHABLE ->
@@ -175,6 +176,7 @@ final class ResetDecision {
                                 + " allowUncheckedOffsets()";
                     default -> "";
                 };
+        return Reasons.from(text, gap.cause());
     }
 
     /** Whether the log is out of reach, and the change needs no check against it or the request waives that. */

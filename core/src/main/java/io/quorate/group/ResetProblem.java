@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.Finding;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
 /**
  * Why a reset is refused.
@@ -58,6 +63,13 @@ public record ResetProblem(Kind kind, String subject, String detail) implements 
 
     /** {@return one human-readable line} */
     public String describe() {
-        return kind + " " + message();
+        String text = kind + " " + message();
+        return switch (kind) {
+            case GROUP_MISSING -> Reasons.typed(text, GroupIdNotFoundException::new);
+            case GROUP_NOT_EMPTY -> Reasons.typed(text, GroupNotEmptyException::new);
+            case OUT_OF_RANGE, AFTER_LAST_RECORD -> Reasons.typed(text, OffsetOutOfRangeException::new);
+            case MOVED_SINCE -> Reasons.typed(text, OutdatedPlanException::new);
+            default -> Reasons.from(text, detail);
+        };
     }
 }

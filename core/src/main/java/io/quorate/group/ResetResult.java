@@ -2,6 +2,7 @@
 package io.quorate.group;
 
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
@@ -38,10 +39,12 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
         long unknown = problems.stream()
                 .filter(problem -> problem.detail().contains(AdminErrors.MAY_STILL_APPLY))
                 .count();
-        return "Reset " + applied.size() + " of " + Text.count(plan.changes().size(), "partition") + " of group "
+        String text = "Reset " + applied.size() + " of "
+                + Text.count(plan.changes().size(), "partition") + " of group "
                 + plan.request().groupId() + (unknown == 0 ? "" : "; " + unknown + " more may still be reset")
                 + String.join("", Repeats.similar(problems, ResetProblem::subject, one -> "\n  " + one.describe()))
                 + plan.notes().stream().map(note -> "\n  note: " + note).collect(Collectors.joining());
+        return Reasons.from(text, problems.stream().map(ResetProblem::describe));
     }
 
     /**

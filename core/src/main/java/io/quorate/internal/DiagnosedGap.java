@@ -2,6 +2,7 @@
 package io.quorate.internal;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
 import java.util.Optional;
 
 /** The diagnosis of a failed connection, carried in the cause of a {@link Gap}, since that record cannot get new components. */
@@ -10,7 +11,8 @@ public record DiagnosedGap(String summary, String remedy) {
     private static final String REMEDY = " Remedy: ";
 
     public Gap addTo(Gap gap) {
-        return new Gap(gap.subject(), gap.kind(), addTo(without(gap).cause()));
+        return new Gap(
+                gap.subject(), gap.kind(), Reasons.from(addTo(without(gap).cause()), gap.cause()));
     }
 
     public String addTo(String message) {

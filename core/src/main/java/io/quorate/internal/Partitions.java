@@ -5,10 +5,12 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Looks up the partitions that a caller has named. */
 public final class Partitions {
@@ -28,13 +30,18 @@ public final class Partitions {
             return new Gap(
                     name.toString(),
                     Gap.Kind.VANISHED,
-                    "the partition does not exist; the topic's partition count is "
-                            + topic.get().partitionCount());
+                    Reasons.typed(
+                            "the partition does not exist; the topic's partition count is "
+                                    + topic.get().partitionCount(),
+                            UnknownTopicOrPartitionException::new));
         }
         return GapSubjects.hidingTopic(state, name.topic())
                 .findFirst()
                 .map(gap -> new Gap(name.toString(), gap.kind(), gap.cause()))
-                .orElseGet(() -> new Gap(name.toString(), Gap.Kind.VANISHED, "the topic does not exist"));
+                .orElseGet(() -> new Gap(
+                        name.toString(),
+                        Gap.Kind.VANISHED,
+                        Reasons.typed("the topic does not exist", UnknownTopicOrPartitionException::new)));
     }
 
     /** The replicas that have every committed record. After a reassignment, Kafka's ELR can list brokers that are no replicas. */

@@ -6,11 +6,13 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.ReassignmentInProgressException;
 
 /**
  * When the length of a replica list is not the replication factor: during a reassignment the list holds the old and the new replicas.
@@ -55,10 +57,12 @@ public final class ReplicaLists {
                     .findFirst()
                     .orElse(target);
             if (other != target) {
-                return Optional.of("partition " + ongoing.partition().partition()
-                        + " is being reassigned, so new partitions could get replication factor " + other
-                        + " instead of " + target
-                        + "; add them after the reassignment has completed or been cancelled");
+                return Optional.of(Reasons.typed(
+                        "partition " + ongoing.partition().partition()
+                                + " is being reassigned, so new partitions could get replication factor " + other
+                                + " instead of " + target
+                                + "; add them after the reassignment has completed or been cancelled",
+                        ReassignmentInProgressException::new));
             }
         }
         if (reassignments.isComplete()) {

@@ -2,6 +2,7 @@
 package io.quorate.observe;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +18,11 @@ public final class ConditionNotMetException extends KafkaOperationException {
 
     ConditionNotMetException(Duration timeout, List<String> missing) {
         super(
-                "Timed out after " + Text.duration(timeout) + " waiting for the cluster. "
-                        + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN) + ".",
+                Reasons.from(
+                        "Timed out after " + Text.duration(timeout) + " waiting for the cluster. "
+                                + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN)
+                                + ".",
+                        missing.stream()),
                 null);
         this.missing = new ArrayList<>(missing);
     }

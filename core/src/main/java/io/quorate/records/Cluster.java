@@ -11,6 +11,7 @@ import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The cluster as readers and writers need it. Thread-safe. */
 record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed) {
@@ -63,13 +65,21 @@ record Cluster(AdminCalls calls, ClientSettings settings, BooleanSupplier closed
     static Gap gap(String topic, KafkaException error) {
         String subject = Gap.topicSubject(topic);
         if (isMissing(error)) {
-            return new Gap(subject, Gap.Kind.VANISHED, "it does not exist; check the name and the cluster");
+            return new Gap(
+                    subject,
+                    Gap.Kind.VANISHED,
+                    Reasons.typed(
+                            "it does not exist; check the name and the cluster",
+                            UnknownTopicOrPartitionException::new));
         }
         if (error instanceof InvalidTopicException) {
             return new Gap(
                     subject,
                     Gap.Kind.FAILED,
-                    "\"" + topic + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'");
+                    Reasons.typed(
+                            "\"" + topic
+                                    + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'",
+                            InvalidTopicException::new));
         }
         Gap gap = AdminErrors.gap(subject, error);
         return gap.kind() == Gap.Kind.UNREACHABLE && DiagnosedGap.in(gap).isEmpty()

@@ -2,6 +2,7 @@
 package io.quorate.records;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class CopyResult implements OperationResult {
     @Override
     public String describe() {
         boolean complete = read.isSuccess() && failures.isEmpty();
-        return "Copied " + Text.count(copied, "record") + " from topic " + topic
+        String text = "Copied " + Text.count(copied, "record") + " from topic " + topic
                 + (complete ? "." : "; the copy is incomplete.")
                 + (unknown == 0 ? "" : " " + unknown + " more may have been written.")
                 + notes
@@ -85,6 +86,7 @@ public final class CopyResult implements OperationResult {
                         .map(gap -> "Not copied: " + gap.describe())
                         .toList())
                 + (complete ? "" : "\n" + read.continuation());
+        return Reasons.from(text, gaps().stream().map(Gap::cause));
     }
 
     @Override

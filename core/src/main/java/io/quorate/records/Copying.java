@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.records.NewestValues.Use;
 import io.quorate.records.SendResult.Delivery;
@@ -281,7 +282,7 @@ final class Copying<K, V> {
             return new Gap(
                     "offset " + offset + " of " + topic + "-" + partition + " to " + gap.subject(),
                     gap.kind(),
-                    gap.cause() + advice);
+                    Reasons.concat(gap.cause(), advice));
         }
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.records;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.util.Collections;
@@ -79,8 +80,9 @@ public final class ReadResult<K, V> implements OperationResult {
 
     @Override
     public String describe() {
-        return "Read " + Text.count(count, "record") + " of topic " + topic
+        String text = "Read " + Text.count(count, "record") + " of topic " + topic
                 + (isSuccess() ? "." : "; the result is incomplete.") + details();
+        return Reasons.from(text, gaps.stream().map(Gap::cause));
     }
 
     /** A line for each thing that was left out, each after a line break. */

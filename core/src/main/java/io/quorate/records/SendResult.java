@@ -2,6 +2,7 @@
 package io.quorate.records;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.util.List;
@@ -87,8 +88,10 @@ public final class SendResult implements OperationResult {
                 .mapToObj(index ->
                         "Record " + index + ": " + deliveries.get(index).describe())
                 .toList();
-        return "Wrote " + (deliveries.size() - failures.size()) + " of " + Text.count(deliveries.size(), "record") + "."
-                + ReadResult.lines(failures);
+        String text = "Wrote " + (deliveries.size() - failures.size()) + " of "
+                + Text.count(deliveries.size(), "record") + "." + ReadResult.lines(failures);
+        return Reasons.from(
+                text, deliveries.stream().flatMap(one -> one.failure().stream()).map(Gap::cause));
     }
 
     @Override

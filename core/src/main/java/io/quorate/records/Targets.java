@@ -8,13 +8,17 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
+import io.quorate.internal.text.Reasons;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Checks where records are to go before a producer sees them, which would create a missing topic. For one operation. */
 final class Targets {
@@ -56,11 +60,15 @@ final class Targets {
         if (partition != null && partition >= topic.partitionCount()) {
             return refusal(
                     name,
-                    "partition " + partition + " does not exist; the partition count is " + topic.partitionCount());
+                    Reasons.typed(
+                            "partition " + partition + " does not exist; the partition count is "
+                                    + topic.partitionCount(),
+                            UnknownTopicOrPartitionException::new));
         }
         // The broker would reject the valid records of the same batch too.
         return record.key() == null && isCompacted(name).orElse(false)
-                ? refusal(name, "it is compacted, so each record needs a key")
+                ? refusal(
+                        name, Reasons.typed("it is compacted, so each record needs a key", InvalidRecordException::new))
                 : Optional.empty();
     }
 
@@ -105,7 +113,11 @@ final class Targets {
     }
 
     private static Optional<Gap> internal(String name) {
-        return refusal(name, "it is an internal Kafka topic, and writing to it can corrupt the brokers' state");
+        return refusal(
+                name,
+                Reasons.typed(
+                        "it is an internal Kafka topic, and writing to it can corrupt the brokers' state",
+                        InvalidTopicException::new));
     }
 
     private static Optional<Gap> refusal(String name, String cause) {

@@ -2,6 +2,7 @@
 package io.quorate.result;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import java.util.List;
 
@@ -12,14 +13,13 @@ public final class OperationFailedException extends KafkaOperationException {
     private final transient OperationResult result;
 
     OperationFailedException(OperationResult result) {
-        // A summary has nothing but its text, so only the message is shortened.
-        super(
-                result instanceof Summary
-                        ? String.join(
-                                "\n", Repeats.similar(List.of(result.describe().split("\n", -1))))
-                        : result.describe(),
-                null);
+        super(result instanceof Summary ? shortened(result.describe()) : result.describe(), null);
         this.result = result;
+    }
+
+    /** A summary has nothing but its text, so only the message is shortened. */
+    private static String shortened(String text) {
+        return Reasons.from(String.join("\n", Repeats.similar(List.of(text.split("\n", -1)))), text);
     }
 
     /** {@return the result of the operation} */

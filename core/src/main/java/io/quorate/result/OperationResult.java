@@ -5,8 +5,8 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The result of an operation on a cluster. A refusal or a failure is a result, not an exception, so check it: call
@@ -45,7 +45,7 @@ public interface OperationResult {
     }
 
     /**
-     * Throws unless {@link #isSuccess()}, for every kind of result.
+     * Throws unless {@link #isSuccess()}, for every kind of result. The {@linkplain io.quorate.error.KafkaOperationException cause} says why.
      *
      * @throws RuntimeException what {@link #throwIfFailed()} throws; where that is lenient, {@link OperationFailedException}
      */
@@ -62,11 +62,10 @@ public interface OperationResult {
      * @return a result that is a success if each of them is
      */
     static OperationResult allOf(List<? extends OperationResult> results) {
+        List<String> texts = results.stream().map(OperationResult::describe).toList();
         return new Summary(
                 results.stream().allMatch(OperationResult::isSuccess),
-                results.isEmpty()
-                        ? "No changes."
-                        : results.stream().map(OperationResult::describe).collect(Collectors.joining("\n")));
+                results.isEmpty() ? "No changes." : Reasons.join("\n", texts));
     }
 
     /**
@@ -76,12 +75,9 @@ public interface OperationResult {
      * @return a result that is a success if there are none
      */
     static OperationResult ofFailures(List<Gap> failures) {
-        return new Summary(
-                failures.isEmpty(),
-                failures.isEmpty()
-                        ? "Done."
-                        : failures.stream()
-                                .map(gap -> "Not done: " + gap.subject() + ": " + gap.cause())
-                                .collect(Collectors.joining("\n")));
+        List<String> texts = failures.stream()
+                .map(gap -> Reasons.concat("Not done: ", gap.subject(), ": ", gap.cause()))
+                .toList();
+        return new Summary(failures.isEmpty(), failures.isEmpty() ? "Done." : Reasons.join("\n", texts));
     }
 }

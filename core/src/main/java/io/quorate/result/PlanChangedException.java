@@ -2,6 +2,8 @@
 package io.quorate.result;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +17,11 @@ public final class PlanChangedException extends KafkaOperationException {
 
     PlanChangedException(List<String> changes) {
         super(
-                "The plan is not the one that was approved, so nothing was changed:"
-                        + String.join("", Text.lines(changes, 20, "\n  ")) + "\nPlan again, and review the new plan.",
+                Reasons.typed(
+                        "The plan is not the one that was approved, so nothing was changed:"
+                                + String.join("", Text.lines(changes, 20, "\n  "))
+                                + "\nPlan again, and review the new plan.",
+                        OutdatedPlanException::new),
                 null);
         this.changes = new ArrayList<>(changes);
     }

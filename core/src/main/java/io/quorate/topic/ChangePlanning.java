@@ -2,11 +2,13 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.Topic;
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.Approval;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.PlannedSteps.GrowthWarning;
 import io.quorate.internal.Rejections;
+import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidTopicException;
 
 /** Turns drifts into steps, as far as the mode and the consents go. */
 final class ChangePlanning {
@@ -127,7 +130,9 @@ final class ChangePlanning {
             return waits;
         }
         if (drift instanceof TopicDrift.Missing && colliding.contains(drift.topic())) {
-            return Optional.of("its name collides with another topic ('.' and '_' are interchangeable)");
+            return Optional.of(Reasons.typed(
+                    "its name collides with another topic ('.' and '_' are interchangeable)",
+                    InvalidTopicException::new));
         }
         if (drift instanceof TopicDrift.Missing && breakingRules.contains(drift.topic())) {
             return Optional.of("it would not be co-partitioned as declared");
@@ -157,9 +162,11 @@ final class ChangePlanning {
                 .toList();
         return missing.isEmpty()
                 ? Optional.empty()
-                : Optional.of("the fix " + risks.cost(drift, missing)
-                        + "; consent to " + DriftRisks.names(missing) + " is required for this topic"
-                        + risks.detail(drift));
+                : Optional.of(Reasons.typed(
+                        "the fix " + risks.cost(drift, missing)
+                                + "; consent to " + DriftRisks.names(missing) + " is required for this topic"
+                                + risks.detail(drift),
+                        ConsentRequiredException::new));
     }
 
     private boolean isAccepted(String topic, Risk risk) {

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /** What Apache Kafka rejects in a step, after its {@code LogConfig}. A rule of newer releases applies only if the cluster is known to be as new. */
 final class KafkaLimits {
@@ -68,7 +70,7 @@ final class KafkaLimits {
                 problems.add("disabling tiered storage needs remote.log.delete.on.disable=true");
             }
         }
-        return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
+        return problems.isEmpty() ? Optional.empty() : Optional.of(Reasons.join("; ", problems));
     }
 
     private static int replicationFactor(Topic topic) {
@@ -79,7 +81,9 @@ final class KafkaLimits {
     private Optional<String> replicas(int factor) {
         int brokers = state.brokers().orElse(List.of()).size();
         return state.brokers().isComplete() && factor > brokers
-                ? Optional.of("replication factor " + factor + " needs " + factor + " brokers, found " + brokers)
+                ? Optional.of(Reasons.typed(
+                        "replication factor " + factor + " needs " + factor + " brokers, found " + brokers,
+                        InvalidReplicationFactorException::new))
                 : Optional.empty();
     }
 

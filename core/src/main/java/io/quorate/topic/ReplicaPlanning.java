@@ -2,6 +2,8 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.error.ConsentRequiredException;
+import io.quorate.internal.text.Reasons;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,7 +31,9 @@ final class ReplicaPlanning {
                     : Optional.empty();
         }
         if (!consents.contains(new TopicConsent(drift.topic(), Risk.DURABILITY))) {
-            return Optional.of("partitions would lose replicas; consent to DURABILITY is required for this topic");
+            return Optional.of(Reasons.typed(
+                    "partitions would lose replicas; consent to DURABILITY is required for this topic",
+                    ConsentRequiredException::new));
         }
         if (minIsr.isEmpty()) {
             return Optional.of(MIN_ISR + " of the topic is unknown");

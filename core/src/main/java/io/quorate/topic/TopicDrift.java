@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.util.Collections;
@@ -10,6 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** One difference between a topic and its declaration, with its remedy and the risk of the fix. */
 public sealed interface TopicDrift extends Finding {
@@ -84,7 +88,9 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return "topic does not exist" + (policy.owner().isEmpty() ? "" : "; its owner is " + policy.owner());
+            return Reasons.typed(
+                    "topic does not exist" + (policy.owner().isEmpty() ? "" : "; its owner is " + policy.owner()),
+                    UnknownTopicOrPartitionException::new);
         }
 
         @Override
@@ -118,7 +124,7 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return "not verified: " + gap.describe();
+            return Reasons.from("not verified: " + gap.describe(), gap.cause());
         }
 
         @Override
@@ -178,7 +184,9 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return "its name collides with existing topic " + existing + ": the names differ only in '.' and '_'";
+            return Reasons.typed(
+                    "its name collides with existing topic " + existing + ": the names differ only in '.' and '_'",
+                    InvalidTopicException::new);
         }
 
         @Override
@@ -234,8 +242,10 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String remedy() {
-            return "declare " + Text.count(seen, "partition")
-                    + ", or copy the data to a new topic: Kafka cannot remove partitions";
+            return Reasons.typed(
+                    "declare " + Text.count(seen, "partition")
+                            + ", or copy the data to a new topic: Kafka cannot remove partitions",
+                    InvalidPartitionsException::new);
         }
     }
 

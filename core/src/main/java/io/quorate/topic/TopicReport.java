@@ -4,6 +4,7 @@ package io.quorate.topic;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
  * Every difference between the topics of a cluster and their declarations.
@@ -86,9 +88,11 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
         }
         int online = state.onlineBrokers().size();
         return declared > online
-                ? Optional.of("replication factor " + declared + " requires " + Text.count(declared, "broker")
-                        + ", found " + online + " online; start more brokers, or declare replication factor "
-                        + Math.max(1, online))
+                ? Optional.of(Reasons.typed(
+                        "replication factor " + declared + " requires " + Text.count(declared, "broker")
+                                + ", found " + online + " online; start more brokers, or declare replication factor "
+                                + Math.max(1, online),
+                        InvalidReplicationFactorException::new))
                 : Optional.empty();
     }
 
@@ -130,11 +134,12 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
      * remedies; a long report counts similar drifts, and {@link #drifts()} has them all}
      */
     public String describe() {
-        return describeDrifts()
+        String text = describeDrifts()
                 + state.topicVisibility()
                         .gap(topic -> of(topic).isEmpty())
                         .map(gap -> "\nNot checked: " + gap.cause() + ".")
                         .orElse("");
+        return Reasons.from(text, violations().stream().map(TopicDrift::describe));
     }
 
     private String describeDrifts() {

@@ -9,6 +9,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.GapSubjects;
 import io.quorate.internal.InternalTopics;
 import io.quorate.internal.StreamsApplications;
+import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /** Compares {@link TopicPolicies} with one {@link ClusterState}. */
@@ -109,7 +111,11 @@ final class TopicValidation {
         }
         Gap gap = topicGaps.remove(Gap.topicSubject(name));
         if (gap == null && state.topicVisibility().hiddenTopics().contains(name)) {
-            gap = new Gap(Gap.topicSubject(name), Gap.Kind.DENIED, "it exists, but this principal may not describe it");
+            gap = new Gap(
+                    Gap.topicSubject(name),
+                    Gap.Kind.DENIED,
+                    Reasons.typed(
+                            "it exists, but this principal may not describe it", TopicAuthorizationException::new));
         }
         if (gap != null) {
             drifts.add(new TopicDrift.NotReadable(name, gap));

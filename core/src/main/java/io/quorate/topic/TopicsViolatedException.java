@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 
 /** Topics are not as declared, so the application should not start. The message lists every violation with its remedy. */
 public final class TopicsViolatedException extends KafkaOperationException {
@@ -16,7 +17,7 @@ public final class TopicsViolatedException extends KafkaOperationException {
      * @param details the violations, and why any attempt to fix them failed
      */
     public TopicsViolatedException(TopicReport report, String details) {
-        super("Topics are not as declared: " + details, null);
+        super(Reasons.from("Topics are not as declared: " + details, details), null);
         this.report = report;
     }
 

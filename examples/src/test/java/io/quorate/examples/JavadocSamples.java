@@ -40,7 +40,6 @@ import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -100,7 +99,7 @@ final class JavadocSamples {
         // RestartSafety end
 
         // ConsumerGroups begin
-        for (ConsumerGroup group : quorate.groups().observe().orElse(Map.of()).values()) {
+        for (ConsumerGroup group : quorate.groups().observe().orElseThrow().values()) {
             System.out.println(group.describe()); // state, members, lag
         }
         // ConsumerGroups end

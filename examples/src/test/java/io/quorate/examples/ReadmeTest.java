@@ -109,6 +109,15 @@ class ReadmeTest {
     }
 
     /** The part of {@link ReadmeExample} between two comments. */
+    @Test
+    void theServiceGuideShowsTheStatusCodesThatAreTested() throws IOException {
+        String source = Files.readString(Path.of("src/test/java/io/quorate/examples/FailureCausesIT.java"));
+
+        assertThat(Files.readString(Path.of("../docs/services.md")))
+                .contains(block(
+                        "java", source.substring(source.indexOf("    static int status("), source.lastIndexOf('}'))));
+    }
+
     private static String example(String name) throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/quorate/examples/ReadmeExample.java"));
         String begin = "// " + name + " begin\n";

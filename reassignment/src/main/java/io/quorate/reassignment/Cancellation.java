@@ -6,12 +6,14 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.Partitions;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
@@ -140,8 +142,10 @@ final class Cancellation {
     /** Kafka goes back to replicas that are out of sync if the topic allows unclean elections, so the ISR is checked here. */
     static Optional<String> objection(ClusterState state, OngoingReassignment move, List<Integer> expectedTarget) {
         if (!move.target().equals(expectedTarget)) {
-            return Optional.of("expected a reassignment to " + expectedTarget + ", found one to " + move.target()
-                    + "; list them again");
+            return Optional.of(Reasons.typed(
+                    "expected a reassignment to " + expectedTarget + ", found one to " + move.target()
+                            + "; list them again",
+                    OutdatedPlanException::new));
         }
         String topic = move.partition().topic();
         Partition partition = Partitions.find(state, move.partition()).orElseThrow();

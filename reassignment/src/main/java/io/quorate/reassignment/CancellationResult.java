@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.reassignment.throttle.ThrottleReport;
 import io.quorate.result.OperationResult;
@@ -51,7 +52,7 @@ public record CancellationResult(
             lines.add("No throttle was removed; ThrottleJanitor.sweep removes those that you name.\n"
                     + throttles.describe());
         }
-        return String.join("\n", lines);
+        return Reasons.from(String.join("\n", lines), failures.stream().map(Gap::cause));
     }
 
     /** {@return the result as JSON, with {@code cancelled}, {@code notInProgress}, {@code failures} and {@code throttles}} */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Finds out which topics can get the replicas that are declared for them: one that cannot must not keep the others from it. */
 final class ReplicaSelection {
@@ -64,10 +64,12 @@ final class ReplicaSelection {
         if (others.size() < topics.size()) {
             accept(others);
         } else if (others.size() == 1 || plans >= MOST_PLANS || isAboutAll(found)) {
-            String why = found.problems().stream()
-                    .map(PlanProblem::describe)
-                    .limit(3)
-                    .collect(Collectors.joining(" "));
+            String why = Reasons.join(
+                    " ",
+                    found.problems().stream()
+                            .map(PlanProblem::describe)
+                            .limit(3)
+                            .toList());
             others.forEach(topic -> refused.put(topic, why));
         } else {
             accept(others.subList(0, others.size() / 2));

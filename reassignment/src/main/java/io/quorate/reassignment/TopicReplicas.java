@@ -4,6 +4,7 @@ package io.quorate.reassignment;
 import io.quorate.Quorate;
 import io.quorate.claim.Claims;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
@@ -169,7 +170,7 @@ public final class TopicReplicas implements TopicReassigner {
             result.failure().ifPresent(failure -> parts.add(String.valueOf(failure.getMessage())));
             result.unfinished().stream().limit(1).forEach(move -> parts.add("not done: " + move));
             result.pendingCleanup().forEach(item -> parts.add("cleanup pending: " + item));
-            return String.join("; ", parts);
+            return Reasons.from(String.join("; ", parts), result.describe());
         }
     }
 }

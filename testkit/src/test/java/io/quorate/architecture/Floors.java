@@ -96,6 +96,8 @@ public final class Floors {
             .beFreeOfCycles()
             // A planner's public entry stays beside its values, which its algorithms use.
             .ignoreDependency(resideInAPackage("io.quorate..plan"), resideInAPackage("io.quorate..plan.internal.."))
+            // orElseThrow() throws a released exception that holds gaps.
+            .ignoreDependency("io.quorate.cluster.Observed", "io.quorate.error.ClusterReadException")
             .allowEmptyShould(true);
 
     @ArchTest

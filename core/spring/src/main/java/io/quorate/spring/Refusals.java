@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Repeats;
 import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.observe.ConnectionProblem;
@@ -71,7 +72,7 @@ final class Refusals {
     static StartRefusedException unreachable(
             SettingOrigins origins, UnreachableException cause, ConnectionDiagnosis diagnosis) {
         // If no client could be created, the address is not shown: it may hold a password.
-        String seen = cause.getCause() instanceof KafkaException
+        String seen = cause.getCause() instanceof KafkaException client && !AdminErrors.isTransient(client)
                 ? ". " + cause.getMessage()
                 : ", because the Kafka cluster at "
                         + origins.source().settings().get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG)

@@ -2,6 +2,7 @@
 package io.quorate.spring;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /** The application is not to start. Spring Boot shows what is wrong and what to do; see {@link StartRefusedAnalyzer}. */
@@ -16,7 +17,7 @@ final class StartRefusedException extends KafkaOperationException {
     }
 
     StartRefusedException(String wrong, String action, @Nullable Throwable cause) {
-        super(wrong + "\n\n" + action, cause);
+        super(Reasons.from(wrong + "\n\n" + action, wrong), cause);
         this.wrong = wrong;
         this.action = action;
     }

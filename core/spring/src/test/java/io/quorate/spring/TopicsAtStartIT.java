@@ -14,6 +14,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -132,6 +134,7 @@ class TopicsAtStartIT {
         application.withPropertyValues("quorate.topics.nowhere.partitions=3").run(context -> assertThat(
                         context.getStartupFailure())
                 .rootCause()
+                .isInstanceOf(UnknownTopicOrPartitionException.class)
                 .hasMessageContainingAll("nowhere", "does not exist", "mode create-missing"));
         application
                 .withPropertyValues(
@@ -139,6 +142,7 @@ class TopicsAtStartIT {
                 .run(
                         context -> assertThat(context.getStartupFailure())
                                 .rootCause()
+                                .isInstanceOf(InvalidReplicationFactorException.class)
                                 .hasMessageContaining(
                                         "replication factor 5 requires 5 brokers, found 3 online; start more brokers, or declare replication factor 3"));
     }

@@ -19,6 +19,7 @@ import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -275,7 +276,10 @@ public final class AccessReconciler {
                 .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
                         left.drift().subject(),
                         Gap.Kind.NOT_ASKED,
-                        left.drift().describe() + " (" + left.reason() + ")")))));
+                        Reasons.from(
+                                left.drift().describe() + " (" + left.reason() + ")",
+                                left.reason(),
+                                left.drift().describe()))))));
         return OperationResult.allOf(results);
     }
 

@@ -8,6 +8,7 @@ import io.quorate.access.AccessStep;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What was found, what was changed, and what is left.
@@ -80,7 +82,11 @@ public record AccessResult(
                 .map(left -> "\nNot changed for " + left.drift().subject() + ": "
                         + left.drift().describe() + " (" + left.reason() + ")")
                 .collect(Collectors.joining());
-        return done + held + "\n" + after.describe();
+        Stream<Stream<String>> reasons = Stream.of(
+                results.stream().map(AccessStepResult::detail),
+                changes.leftOut().stream().map(AccessChanges.LeftOut::reason),
+                after.violations().stream().map(AccessDrift::describe));
+        return Reasons.from(done + held + "\n" + after.describe(), reasons.flatMap(some -> some));
     }
 
     /**

@@ -12,6 +12,8 @@ import io.quorate.access.Caller;
 import io.quorate.access.LockOut;
 import io.quorate.access.apply.AccessStepResult.Outcome;
 import io.quorate.cluster.Gap;
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.text.Reasons;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -61,20 +64,29 @@ final class AccessRun {
         Optional<Gap> unseen = states.gap(step);
         if (unseen.isPresent()) {
             return unseen.map(gap -> new AccessStepResult(
-                    step, AccessWrites.outcome(gap), "its current state is unknown: " + gap.describe()));
+                    step,
+                    AccessWrites.outcome(gap),
+                    Reasons.from("its current state is unknown: " + gap.describe(), gap.cause())));
         }
         if (lockOut.steps().contains(step)) {
-            return Optional.of(stale(step, lockOut.reason()));
+            return Optional.of(stale(step, Reasons.typed(lockOut.reason(), OutdatedPlanException::new)));
         }
         if (states.isApplied(step)) {
             return Optional.of(new AccessStepResult(step, Outcome.DONE_BY_ANOTHER, ""));
         }
-        return states.otherValue(step).map(value -> stale(step, "its value has changed to " + value + "; plan again"));
+        return states.otherValue(step)
+                .map(value -> stale(
+                        step,
+                        Reasons.typed(
+                                "its value has changed to " + value + "; plan again", OutdatedPlanException::new)));
     }
 
     private void writeOrRefuse(Predicate<AccessStep> kind) {
         Map<AccessStep, String> waiting = write(kind);
-        open(kind).forEach(step -> end(stale(step, waiting.get(step) + "; plan again")));
+        // A step may wait for one that has failed.
+        Stream<String> failure = results.values().stream().map(AccessStepResult::detail);
+        String advice = Reasons.typed(Reasons.from("; plan again", failure), OutdatedPlanException::new);
+        open(kind).forEach(step -> end(stale(step, Reasons.from(waiting.get(step) + advice, advice))));
     }
 
     /** Writes the open steps of a kind that are safe by now, and returns why the others are not. */

@@ -2,6 +2,7 @@
 package io.quorate.access.apply;
 
 import io.quorate.access.AccessStep;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 
 /**
@@ -36,7 +37,7 @@ public record AccessStepResult(AccessStep step, Outcome outcome, String detail) 
     /** {@return the result for people} */
     @Override
     public String describe() {
-        return outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")");
+        return Reasons.from(outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")"), detail);
     }
 
     @Override

@@ -2,7 +2,9 @@
 package io.quorate.access.apply;
 
 import io.quorate.access.Caller;
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.NearestName;
+import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,13 +57,14 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
         if ((!brokerUsers.isEmpty() && holders.containsAll(brokerUsers)) || !brokersMayUse.getAsBoolean()) {
             return Optional.empty();
         }
-        return Optional.of(
+        return Optional.of(Reasons.typed(
                 "brokers may log in to each other with it: they use this mechanism, or their configs could not be read"
                         + " (DESCRIBE_CONFIGS on the cluster); "
                         + (brokerUsers.isEmpty()
                                 ? ""
                                 : "not all of " + new TreeSet<>(brokerUsers) + " have such a password; ")
-                        + "name their users with brokersLogInAs(...), or consent to AVAILABILITY");
+                        + "name their users with brokersLogInAs(...), or consent to AVAILABILITY",
+                ConsentRequiredException::new));
     }
 
     private Optional<String> callerName() {

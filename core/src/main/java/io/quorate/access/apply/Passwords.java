@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.NearestName;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
@@ -8,6 +9,7 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +93,8 @@ final class Passwords {
                 ? Optional.empty()
                 : guard.againstReplacing(user, holders.keySet(), () -> brokersMayUse(mechanism));
         if (objection.isPresent()) {
-            return WriteOutcome.refused("replace " + subject, objection.get());
+            return WriteOutcome.refused(
+                    "replace " + subject, Reasons.typed(objection.get(), ConsentRequiredException::new));
         }
         int iterations = wanted.or(() -> before).orElse(MIN_ITERATIONS);
         var upsertion =
@@ -122,10 +126,12 @@ final class Passwords {
         if (!holders.contains(user)) {
             return WriteOutcome.refused(
                     what,
-                    "it does not exist"
-                            + NearestName.of(user, holders)
-                                    .map(meant -> "; did you mean " + meant + "?")
-                                    .orElse(""));
+                    Reasons.typed(
+                            "it does not exist"
+                                    + NearestName.of(user, holders)
+                                            .map(meant -> "; did you mean " + meant + "?")
+                                            .orElse(""),
+                            ResourceNotFoundException::new));
         }
         Optional<String> objection = guard.againstDeleting(user, users.keySet())
                 .or(() -> consent ? Optional.empty() : guard.mayBeOfBrokers(holders, () -> brokersMayUse(mechanism)));

@@ -2,6 +2,7 @@
 package io.quorate.backup.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 
 /** A restore failed, or was not complete. */
 public final class RestoreException extends KafkaOperationException {
@@ -11,10 +12,12 @@ public final class RestoreException extends KafkaOperationException {
 
     RestoreException(RestoreResult result) {
         super(
-                "Could not fully restore the backup to cluster "
-                        + result.plan().targetId() + ":\n"
-                        + result.describe()
-                        + "Plan again, review the plan, and apply it. Completed steps are not rolled back.",
+                Reasons.from(
+                        "Could not fully restore the backup to cluster "
+                                + result.plan().targetId() + ":\n"
+                                + result.describe()
+                                + "Plan again, review the plan, and apply it. Completed steps are not rolled back.",
+                        result.describe()),
                 null);
         this.result = result;
     }

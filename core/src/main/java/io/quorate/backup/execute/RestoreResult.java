@@ -3,11 +3,14 @@ package io.quorate.backup.execute;
 
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreStep;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The result of a restore.
@@ -59,7 +62,9 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
                     .forEach(line -> text.append(line).append('\n'));
         }
         String kept = plan.kept().isEmpty() ? "" : ", apart from what the plan keeps";
-        return text.isEmpty() ? "Nothing to restore: the cluster matches the backup" + kept + ".\n" : text.toString();
+        String description =
+                text.isEmpty() ? "Nothing to restore: the cluster matches the backup" + kept + ".\n" : text.toString();
+        return Reasons.from(description, reasons());
     }
 
     /**
@@ -81,5 +86,13 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     @Override
     public boolean isSuccess() {
         return isComplete() && plan.steps(RestoreStep.Outcome.REFUSED).isEmpty();
+    }
+
+    private Stream<String> reasons() {
+        return Stream.of(
+                        outdated.stream().map(reason -> Reasons.typed(reason, OutdatedPlanException::new)),
+                        steps.stream().map(StepResult::describe),
+                        plan.steps(RestoreStep.Outcome.REFUSED).stream().map(RestoreStep::detail))
+                .flatMap(some -> some);
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.backup.execute;
 
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 
 /** The result of one step of a restore. */
@@ -56,7 +57,8 @@ public sealed interface StepResult extends OperationResult {
     record Failed(RestoreStep step, Gap gap) implements StepResult {
         @Override
         public String describe() {
-            return "failed: " + step.describe() + ": " + gap.kind() + " (" + gap.cause() + ")";
+            return Reasons.from(
+                    "failed: " + step.describe() + ": " + gap.kind() + " (" + gap.cause() + ")", gap.cause());
         }
     }
 

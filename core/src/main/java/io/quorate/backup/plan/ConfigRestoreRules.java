@@ -8,6 +8,7 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.LogDefaultNotes;
 import io.quorate.internal.RetentionPins;
+import io.quorate.internal.text.Reasons;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -210,10 +211,11 @@ final class ConfigRestoreRules {
                                                 .map(ConfigRisk::reason)
                                                 .distinct()
                                                 .collect(Collectors.joining("; ")),
-                                Steps.consent(item, needed)
-                                        + (key.equals(ElrImpact.CONFIG)
+                                Reasons.concat(
+                                        Steps.consent(item, needed),
+                                        (key.equals(ElrImpact.CONFIG)
                                                 ? ", or pass " + needed + " to minIsrRisks"
-                                                : ""));
+                                                : "")));
                         return;
                     }
                     set.put(key, value);

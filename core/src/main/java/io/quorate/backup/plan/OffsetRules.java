@@ -12,6 +12,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
 import io.quorate.internal.UnknownGroups;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -248,8 +249,9 @@ final class OffsetRules {
                         (topic.id().equals(Uuid.ZERO_UUID) ? "the cluster reports" : "the backup has")
                                 + " no topic ids (Kafka 2.8 added them), so offset " + offset
                                 + " may refer to a different record",
-                        Steps.consent(item, List.of(Risk.DATA_LOSS)) + " if you know that it is the same topic; or, "
-                                + BY_TIME);
+                        Reasons.concat(
+                                Steps.consent(item, List.of(Risk.DATA_LOSS)),
+                                " if you know that it is the same topic; or, " + BY_TIME));
     }
 
     private boolean hasIds(Topic topic) {

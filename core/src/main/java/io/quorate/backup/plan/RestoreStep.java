@@ -6,6 +6,7 @@ import io.quorate.backup.QuotaBackup;
 import io.quorate.group.CommittedOffset;
 import io.quorate.internal.ByPartition;
 import io.quorate.internal.DriftText;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.util.Collections;
@@ -333,7 +334,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String detail() {
-            return reason + "; " + remedy;
+            return Reasons.concat(reason, "; ", remedy);
         }
 
         @Override

@@ -3,6 +3,8 @@ package io.quorate.backup.plan;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.error.ConsentRequiredException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +47,10 @@ final class Steps {
 
     /** The remedy of a step that only lacks consent. */
     static String consent(RestoreItem item, List<Risk> risks) {
-        return "to accept that, use RestoreOptions.Builder.consent(" + literal(item)
-                + risks.stream().map(risk -> ", Risk." + risk.name()).collect(Collectors.joining()) + ")";
+        return Reasons.typed(
+                "to accept that, use RestoreOptions.Builder.consent(" + literal(item)
+                        + risks.stream().map(risk -> ", Risk." + risk.name()).collect(Collectors.joining()) + ")",
+                ConsentRequiredException::new);
     }
 
     private static String literal(RestoreItem item) {
@@ -107,8 +111,10 @@ final class Steps {
         }
         refuse(
                 item,
-                "it may exist, because the target could be read only in part: "
-                        + seen.gaps().get(0).describe(),
+                Reasons.from(
+                        "it may exist, because the target could be read only in part: "
+                                + seen.gaps().get(0).describe(),
+                        seen.gaps().get(0).cause()),
                 SEE);
         return false;
     }

@@ -13,6 +13,7 @@ import io.quorate.internal.GapSubjects;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.ReplicaLists;
 import io.quorate.internal.StreamsApplications;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
 import java.util.List;
@@ -129,8 +130,9 @@ final class TopicRestoreRules {
             steps.refuse(
                     item,
                     reason,
-                    Steps.consent(item, risks) + "; for a topic of Kafka Streams, reset the"
-                            + " application instead, which recreates it");
+                    Reasons.concat(
+                            Steps.consent(item, risks),
+                            "; for a topic of Kafka Streams, reset the" + " application instead, which recreates it"));
         } else if (wanted > now && accepted) {
             steps.accept(item, risks);
             ReplicaLists.growthObjection(there, target.state().reassignments())
@@ -149,7 +151,7 @@ final class TopicRestoreRules {
                     item,
                     "expected " + Text.count(wanted, "partition") + ", found " + now
                             + "; adding partitions maps keys to different partitions",
-                    Steps.consent(item, risks) + ", or addPartitions() for all topics");
+                    Reasons.concat(Steps.consent(item, risks), ", or addPartitions() for all topics"));
         } else if (wanted < now && IdentityRules.isSameTopic(backup, target, there)) {
             steps.notPossible(
                     item, "it has grown from " + wanted + " to " + now + " partitions, and Kafka cannot remove any");

@@ -3,12 +3,14 @@ package io.quorate.group.transaction;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.text.Reasons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +26,7 @@ import org.apache.kafka.common.KafkaException;
  * Ends transactions that were left open, by a plan.
  *
  * <pre>{@code
- * List<OpenTransaction> hanging = OpenTransactions.using(admin).observe().orElse(List.of()).stream()
+ * List<OpenTransaction> hanging = OpenTransactions.using(admin).observe().orElseThrow().stream()
  *         .filter(open -> open.standing() == OpenTransaction.Standing.HANGING)
  *         .toList();
  * TransactionChanges transactions = TransactionChanges.using(admin);
@@ -123,8 +125,10 @@ public final class TransactionChanges {
                 left.add(new Gap(
                         TransactionPlan.subject(open),
                         Gap.Kind.FAILED,
-                        "its state has changed from " + open.standing() + " to "
-                                + still.get().standing() + "; plan again"));
+                        Reasons.typed(
+                                "its state has changed from " + open.standing() + " to "
+                                        + still.get().standing() + "; plan again",
+                                OutdatedPlanException::new)));
                 continue;
             }
             try {
@@ -132,8 +136,10 @@ public final class TransactionChanges {
                     left.add(new Gap(
                             TransactionPlan.subject(open),
                             Gap.Kind.FAILED,
-                            "the partition has no such transaction: the plan is for another cluster, or the topic was"
-                                    + " recreated; check bootstrap.servers, and plan again"));
+                            Reasons.typed(
+                                    "the partition has no such transaction: the plan is for another cluster, or the topic was"
+                                            + " recreated; check bootstrap.servers, and plan again",
+                                    OutdatedPlanException::new)));
                     continue;
                 }
                 if (still.isPresent()) {

@@ -4,6 +4,7 @@ package io.quorate.group.transaction;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
 import java.util.List;
@@ -37,8 +38,9 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
 
     @Override
     public String describe() {
-        return "Transactions ended: " + ended.size()
+        String text = "Transactions ended: " + ended.size()
                 + String.join("", Repeats.similar(left, Gap::subject, gap -> "\n  not ended: " + gap.describe()));
+        return Reasons.from(text, left.stream().map(Gap::cause));
     }
 
     /**

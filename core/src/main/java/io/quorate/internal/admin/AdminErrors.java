@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -165,11 +166,12 @@ public final class AdminErrors {
     /** The broker's own reason. */
     public static String reason(Throwable thrown) {
         Throwable error = unwrap(thrown);
-        return error.getClass().getSimpleName() + ": " + error.getMessage()
+        String text = error.getClass().getSimpleName() + ": " + error.getMessage()
                 + throttleTime(error)
                         .map(wait -> " Retry in " + (wait.toSeconds() + 1)
                                 + " s, or raise the controller_mutation_rate quota.")
                         .orElse("");
+        return Reasons.causedBy(text, error);
     }
 
     /** Whether a text begins with the {@link #reason} of an error of exactly this type. */
@@ -187,7 +189,7 @@ public final class AdminErrors {
                     case NOT_FOUND -> Gap.Kind.VANISHED;
                     case ALREADY_DONE, REJECTED -> Gap.Kind.FAILED;
                 };
-        return new Gap(subject, kind, (kind == Gap.Kind.VANISHED ? "not found, " : "") + reason(error));
+        return new Gap(subject, kind, Reasons.concat(kind == Gap.Kind.VANISHED ? "not found, " : "", reason(error)));
     }
 
     /** The gaps that the failures of a write leave. */

@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.text.Reasons;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -164,7 +165,8 @@ public final class Visibility {
 
     private static Optional<Gap> failure(Optional<KafkaException> error, String subject) {
         return error.map(found -> AdminErrors.gap(subject, found))
-                .map(gap -> new Gap(subject, gap.kind(), gap.cause().replace(UNUSED_NAME, "*")));
+                .map(gap ->
+                        new Gap(subject, gap.kind(), Reasons.from(gap.cause().replace(UNUSED_NAME, "*"), gap.cause())));
     }
 
     /** A listing with what may be missing in it: denied if nothing at all was seen. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import org.apache.kafka.common.KafkaException;
 
@@ -12,7 +13,7 @@ public record WriteOutcome(boolean isSuccess, String describe) implements Operat
 
     /** Nothing was written. {@code what} is a verb phrase, such as "delete the password of user shop". */
     public static WriteOutcome refused(String what, String reason) {
-        return new WriteOutcome(false, "Did not " + what + ": " + reason);
+        return new WriteOutcome(false, Reasons.from("Did not " + what + ": " + reason, reason));
     }
 
     /** A write has failed, or has had no response. */
@@ -20,8 +21,10 @@ public record WriteOutcome(boolean isSuccess, String describe) implements Operat
         return AdminErrors.classify(error) == AdminErrors.Kind.OUTCOME_UNKNOWN
                 ? new WriteOutcome(
                         false,
-                        "Outcome unknown: the request to " + what + " may have been applied ("
-                                + AdminErrors.reason(error) + "). Read the state before you try again.")
+                        Reasons.causedBy(
+                                "Outcome unknown: the request to " + what + " may have been applied ("
+                                        + AdminErrors.reason(error) + "). Read the state before you try again.",
+                                error))
                 : refused(what, AdminErrors.reason(error));
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.policy.apply;
 import io.quorate.access.apply.AccessResult;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.apply.ReconcileResult;
@@ -28,7 +29,7 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
     /** {@return what was done, and what is left, for people} */
     @Override
     public String describe() {
-        return topics.describe() + "\n" + access.describe();
+        return Reasons.concat(topics.describe(), "\n", access.describe());
     }
 
     /**

@@ -13,6 +13,7 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.records.PrecedingRecords;
+import io.quorate.internal.text.Reasons;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.time.Instant;
@@ -158,8 +159,10 @@ final class DeletionReader {
     }
 
     private void problem(Gap gap) {
-        problems.add(gap.describe()
-                + (gap.kind() == Gap.Kind.UNREACHABLE ? " To delete from the others, plan their offsets." : ""));
+        problems.add(Reasons.from(
+                gap.describe()
+                        + (gap.kind() == Gap.Kind.UNREACHABLE ? " To delete from the others, plan their offsets." : ""),
+                gap.cause()));
     }
 
     private RecordDeletionPlan plan(Map<TopicPartition, Long> before, Map<TopicPartition, Long> stable) {

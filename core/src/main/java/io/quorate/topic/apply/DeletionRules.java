@@ -11,6 +11,7 @@ import io.quorate.group.PartitionLag;
 import io.quorate.internal.GapSubjects;
 import io.quorate.internal.InternalTopics;
 import io.quorate.internal.admin.Visibility;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
@@ -25,6 +26,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** Decides what a deletion of records or of a topic costs, and whether its plan still holds. Pure. */
 final class DeletionRules {
@@ -42,7 +45,7 @@ final class DeletionRules {
             return Optional.of(GapSubjects.hidingTopic(state, topic)
                     .map(Gap::describe)
                     .findFirst()
-                    .orElseGet(() -> "topic " + topic + " " + describeMissing.apply(topic)));
+                    .orElseGet(() -> Reasons.concat("topic ", topic, " ", describeMissing.apply(topic))));
         }
         return Optional.empty();
     }
@@ -52,8 +55,10 @@ final class DeletionRules {
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
                 .flatMap(configs -> configs.value("cleanup.policy"))
                 .filter(policy -> policy.contains("compact") && !policy.contains("delete"))
-                .map(policy -> "topic " + topic + " has cleanup.policy=" + policy
-                        + ", so Kafka deletes no records from it; write tombstones instead");
+                .map(policy -> Reasons.typed(
+                        "topic " + topic + " has cleanup.policy=" + policy
+                                + ", so Kafka deletes no records from it; write tombstones instead",
+                        PolicyViolationException::new));
     }
 
     /** Why a topic cannot be deleted by its id. */
@@ -78,8 +83,10 @@ final class DeletionRules {
 
     static Optional<String> objection(Cut cut, long lastStable) {
         if (cut.before() < 0 || cut.before() > cut.logEnd()) {
-            return Optional.of(cut.partition() + ": offset " + cut.before() + " is outside the log range "
-                    + cut.logStart() + " to " + cut.logEnd());
+            return Optional.of(Reasons.typed(
+                    cut.partition() + ": offset " + cut.before() + " is outside the log range " + cut.logStart()
+                            + " to " + cut.logEnd(),
+                    OffsetOutOfRangeException::new));
         }
         return cut.deleted() > 0 && cut.before() > lastStable
                 ? Optional.of(cut.partition() + ": offset " + cut.before()
@@ -155,7 +162,8 @@ final class DeletionRules {
         Set<String> unseen = plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         now.groups().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !unseen.contains(gap.subject()))
-                .forEach(gap -> problems.add("could not check the groups again: " + gap.describe()));
+                .forEach(gap ->
+                        problems.add(Reasons.from("could not check the groups again: " + gap.describe(), gap.cause())));
         return problems;
     }
 

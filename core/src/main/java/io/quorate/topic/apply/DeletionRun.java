@@ -12,6 +12,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
@@ -33,6 +34,7 @@ final class DeletionRun {
     private final GroupChanges groups;
     private final RecordDeletionPlan plan;
     private final List<String> lines = new ArrayList<>();
+    private final List<String> reasons = new ArrayList<>();
     private boolean failed;
 
     DeletionRun(AdminCalls calls, RecordDeletionPlan plan) {
@@ -44,13 +46,17 @@ final class DeletionRun {
     }
 
     static OperationResult refused(List<String> problems) {
-        return new WriteOutcome(false, "Did not delete records:\n  " + String.join("\n  ", Repeats.similar(problems)));
+        return new WriteOutcome(
+                false,
+                Reasons.from(
+                        "Did not delete records:\n  " + String.join("\n  ", Repeats.similar(problems)),
+                        problems.stream()));
     }
 
     OperationResult run() {
         List<String> obstacles = moves(plan.offsets()).stream()
                 .flatMap(move -> move.problems().stream())
-                .map(problem -> "cannot move a group to the new start: " + problem.describe())
+                .map(problem -> Reasons.concat("cannot move a group to the new start: ", problem.describe()))
                 .toList();
         if (!obstacles.isEmpty()) {
             return refused(obstacles);
@@ -58,13 +64,16 @@ final class DeletionRun {
         for (ResetPlan move : moves(delete())) {
             ResetResult result = groups.apply(move);
             failed |= !result.isSuccess();
+            reasons.add(result.describe());
             lines.add(result.describe()
                     + (result.isSuccess()
                             ? ""
                             : "\n  The records are deleted; plan the same offsets again to move the group."));
         }
         plan.groups().gaps().forEach(gap -> lines.add("More groups may be affected; could not read " + gap.describe()));
-        return new WriteOutcome(!failed, lines.isEmpty() ? "No records to delete." : String.join("\n", lines));
+        return new WriteOutcome(
+                !failed,
+                lines.isEmpty() ? "No records to delete." : Reasons.from(String.join("\n", lines), reasons.stream()));
     }
 
     /** Returns the new start of each partition whose records are gone. */
@@ -80,6 +89,8 @@ final class DeletionRun {
                                         Collectors.toMap(one -> one, one -> Objects.requireNonNull(offsets.get(one))))),
                 some -> partition -> Recheck.NOT_APPLIED);
         Observed<Map<TopicPartition, Long>> starts = starts(plan.cuts());
+        failures.values().forEach(error -> reasons.add(AdminErrors.reason(error)));
+        starts.gaps().forEach(gap -> reasons.add(gap.cause()));
         Map<TopicPartition, Long> reached = new HashMap<>();
         for (Cut cut : plan.cuts()) {
             long start = starts.orElse(Map.of()).getOrDefault(cut.partition(), -1L);

@@ -4,6 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,7 +61,10 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     public void throwIfViolated() {
         if (!after.isAsDeclared()) {
             throw new TopicsViolatedException(
-                    after, results.stream().allMatch(StepResult::isSuccess) ? after.describe() : describe());
+                    after,
+                    results.stream().allMatch(StepResult::isSuccess)
+                            ? Reasons.from(after.describe(), describe())
+                            : describe());
         }
     }
 
@@ -172,12 +177,13 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 .stream()
                 .distinct()
                 .collect(Collectors.joining());
-        return done
+        String text = done
                 + streamsWarnings().map(warning -> "\n" + warning).collect(Collectors.joining())
                 + leftOut
                 + (others.isEmpty() && !isSuccess()
                         ? ""
                         : "\n" + new TopicReport(after.state(), others, after.comparedTopics()).describe());
+        return Reasons.from(text, reasons(topic -> true, after.violations()));
     }
 
     /**
@@ -194,5 +200,19 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     @Override
     public boolean isSuccess() {
         return isAsDeclared();
+    }
+
+    /** Why the topics are not as declared, the most specific reason first. */
+    Stream<String> reasons(Predicate<String> topics, List<TopicDrift> violations) {
+        return Stream.of(
+                        results.stream()
+                                .filter(one -> !one.isSuccess()
+                                        && topics.test(one.step().topic()))
+                                .map(StepResult::detail),
+                        changes.leftOut().stream()
+                                .filter(left -> topics.test(left.drift().topic()))
+                                .map(TopicChanges.LeftOut::reason),
+                        violations.stream().map(TopicDrift::describe))
+                .flatMap(some -> some);
     }
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.error.ConsentRequiredException;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.StoredJson;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.records.PrecedingRecords;
+import io.quorate.internal.text.Reasons;
 import io.quorate.records.Records;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
@@ -169,14 +172,17 @@ public final class RecordDeletion {
         List<String> problems = new ArrayList<>(plan.problems());
         plan.requiredConsents().stream()
                 .filter(consent -> !consents.contains(consent))
-                .forEach(consent -> problems.add(
+                .forEach(consent -> problems.add(Reasons.typed(
                         "topic " + consent.topic() + " would lose records; consent with new TopicConsent(\""
-                                + consent.topic() + "\", Risk.DATA_LOSS)"));
+                                + consent.topic() + "\", Risk.DATA_LOSS)",
+                        ConsentRequiredException::new)));
         if (!problems.isEmpty()) {
             return DeletionRun.refused(problems);
         }
         RecordDeletionPlan now = plan(plan.offsets());
-        List<String> changes = DeletionRules.since(plan, now);
+        List<String> changes = DeletionRules.since(plan, now).stream()
+                .map(change -> Reasons.typed(change, OutdatedPlanException::new))
+                .toList();
         return changes.isEmpty()
                 ? new DeletionRun(calls, plan.movesGroups() ? now.movingGroups() : now).run()
                 : DeletionRun.refused(changes);

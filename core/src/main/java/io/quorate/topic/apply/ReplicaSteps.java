@@ -4,6 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.text.Reasons;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicReport;
@@ -105,7 +106,7 @@ final class ReplicaSteps {
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (KafkaOperationException | IllegalArgumentException | IllegalStateException e) {
-            return results(steps, Outcome.NOT_REASSIGNED, String.valueOf(e.getMessage()));
+            return results(steps, Outcome.NOT_REASSIGNED, Reasons.causedBy(String.valueOf(e.getMessage()), e));
         }
         Optional<TopicReassignment.Result> end = reassignment.await(within);
         Map<String, String> refused = reassignment.refused();

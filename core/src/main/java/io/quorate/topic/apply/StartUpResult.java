@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
@@ -107,7 +108,10 @@ public final class StartUpResult implements OperationResult {
     public StartUpResult throwIfFailed() {
         if (!isSuccess()) {
             throw new TopicsViolatedException(
-                    details.after(), "cluster " + details.after().state().clusterId() + findings() + lenientSetting());
+                    details.after(),
+                    Reasons.from(
+                            "cluster " + details.after().state().clusterId() + findings() + lenientSetting(),
+                            describe()));
         }
         return this;
     }
@@ -125,7 +129,10 @@ public final class StartUpResult implements OperationResult {
     public String describe() {
         String cluster = " (cluster " + details.after().state().clusterId() + "):";
         if (!isSuccess()) {
-            return "Kafka topics are not as declared" + cluster + findings();
+            Set<String> failed = violations.stream().map(TopicDrift::topic).collect(Collectors.toSet());
+            return Reasons.from(
+                    "Kafka topics are not as declared" + cluster + findings(),
+                    details.reasons(failed::contains, violations));
         }
         if (hasWarnings()) {
             return "Kafka topics were checked, with warnings" + cluster + findings();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.TopicStep;
 
@@ -37,7 +38,7 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) impleme
     /** {@return the result for people} */
     @Override
     public String describe() {
-        return outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")");
+        return Reasons.from(outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")"), detail);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.GapSubjects;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.PlannedSteps;
@@ -16,6 +17,7 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
@@ -38,6 +40,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +102,7 @@ final class TopicChangeRun {
                 continue;
             }
             Optional<String> stale = stale(step, now, premises).or(() -> growthObjection(step));
-            stale.ifPresent(reason -> end(step, Outcome.REFUSED_STALE, reason));
+            stale.ifPresent(reason -> refuseStale(step, reason));
             if (stale.isEmpty() && step instanceof TopicStep.ChangeReplicationFactor replicas) {
                 toReassign.add(replicas);
             } else if (stale.isEmpty()) {
@@ -144,7 +149,14 @@ final class TopicChangeRun {
                                 Usability.missing(state, result, withConfigs).isEmpty()
                                         || isDenied(result.step(), state)));
         done.forEach(result -> Usability.missing(wait.last(), result, withConfigs)
-                .ifPresent(missing -> end(result.step(), Outcome.NOT_USABLE_YET, missing)));
+                .ifPresent(missing -> end(
+                        result.step(),
+                        Outcome.NOT_USABLE_YET,
+                        Reasons.typed(
+                                missing,
+                                isDenied(result.step(), wait.last())
+                                        ? TopicAuthorizationException::new
+                                        : TimeoutException::new))));
         return wait.last();
     }
 
@@ -182,8 +194,10 @@ final class TopicChangeRun {
                         Outcome.DONE_BY_ANOTHER,
                         actual.equals(expected)
                                 ? ""
-                                : "another client created a different topic: expected " + expected + ", found " + actual
-                                        + "; plan again");
+                                : Reasons.typed(
+                                        "another client created a different topic: expected " + expected + ", found "
+                                                + actual + "; plan again",
+                                        TopicExistsException::new));
             }
         }
     }
@@ -238,8 +252,7 @@ final class TopicChangeRun {
         ClusterState fresh = reads.state(altered);
         List<TopicStep> good = new ArrayList<>();
         for (TopicStep step : steps) {
-            elrObjection(step, fresh)
-                    .ifPresentOrElse(reason -> end(step, Outcome.REFUSED_STALE, reason), () -> good.add(step));
+            elrObjection(step, fresh).ifPresentOrElse(reason -> refuseStale(step, reason), () -> good.add(step));
         }
         return good;
     }
@@ -340,5 +353,9 @@ final class TopicChangeRun {
 
     private void end(TopicStep step, Outcome outcome, String detail) {
         results.put(step, new StepResult(step, outcome, detail));
+    }
+
+    private void refuseStale(TopicStep step, String reason) {
+        end(step, Outcome.REFUSED_STALE, Reasons.typed(reason, OutdatedPlanException::new));
     }
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.error.ConsentRequiredException;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.StoredJson;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.TopicConsent;
@@ -80,19 +83,26 @@ public final class TopicDeletion {
         String topic = plan.topic();
         List<String> problems = new ArrayList<>(plan.problems());
         if (!List.of(consents).containsAll(plan.requiredConsents())) {
-            problems.add("it cannot be undone; consent with new TopicConsent(\"" + topic + "\", Risk.DATA_LOSS)");
+            problems.add(Reasons.typed(
+                    "it cannot be undone; consent with new TopicConsent(\"" + topic + "\", Risk.DATA_LOSS)",
+                    ConsentRequiredException::new));
         }
         if (problems.isEmpty()) {
-            problems.addAll(plan.outdatedBy(plan(topic)));
+            plan.outdatedBy(plan(topic))
+                    .forEach(change -> problems.add(Reasons.typed(change, OutdatedPlanException::new)));
         }
         if (!problems.isEmpty()) {
-            return new WriteOutcome(false, "Did not delete topic " + topic + ":\n  " + String.join("\n  ", problems));
+            return new WriteOutcome(
+                    false,
+                    Reasons.from(
+                            "Did not delete topic " + topic + ":\n  " + String.join("\n  ", problems),
+                            problems.stream()));
         }
         try {
             new TopicEdits(calls).delete(topic, plan.topicId());
             return new WriteOutcome(true, "Deleted topic " + topic + ".");
         } catch (TopicOperationException e) {
-            return new WriteOutcome(false, String.valueOf(e.getMessage()));
+            return new WriteOutcome(false, Reasons.causedBy(String.valueOf(e.getMessage()), e));
         }
     }
 }

@@ -5,14 +5,17 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.InternalTopics;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
@@ -30,6 +33,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.LoggerFactory;
 
 /** The writes of {@link TopicOperations}. */
@@ -101,8 +106,10 @@ final class TopicEdits {
 
     private static TopicOperationException exists(String name) {
         return new TopicOperationException(
-                "Did not create topic " + name
-                        + ": it already exists. Use createIfMissing to accept an existing topic.",
+                Reasons.typed(
+                        "Did not create topic " + name
+                                + ": it already exists. Use createIfMissing to accept an existing topic.",
+                        TopicExistsException::new),
                 null);
     }
 
@@ -117,12 +124,14 @@ final class TopicEdits {
                             .isPresent());
         } catch (TopicOperationException | ClusterObservationException e) {
             throw new TopicOperationException(
-                    "Created topic " + name + ", but could not read it back: " + e.getMessage(), e);
+                    "Created topic " + name + ", but could not read it back: " + e.getMessage(), e.getCause());
         }
         if (!seen.isMet()) {
             throw new TopicOperationException(
-                    "Created topic " + name + ", but not all of its partitions had a leader within "
-                            + Text.duration(calls.callTimeout()) + ". Check the health of the cluster.",
+                    Reasons.typed(
+                            "Created topic " + name + ", but not all of its partitions had a leader within "
+                                    + Text.duration(calls.callTimeout()) + ". Check the health of the cluster.",
+                            TimeoutException::new),
                     null);
         }
         return seen.last().orElseThrow();
@@ -136,12 +145,15 @@ final class TopicEdits {
         Topic seen = existing("add partitions to", topic);
         if (seen.partitionCount() != from) {
             throw new TopicOperationException(
-                    "Did not add partitions to topic " + topic + ": expected " + Text.count(from, "partition")
-                            + ", found " + seen.partitionCount() + ". Check the topic before you retry.",
+                    Reasons.typed(
+                            "Did not add partitions to topic " + topic + ": expected " + Text.count(from, "partition")
+                                    + ", found " + seen.partitionCount() + ". Check the topic before you retry.",
+                            OutdatedPlanException::new),
                     null);
         }
         PartitionGrowth.objection(seen, calls.replicas().ongoing(List.of(seen))).ifPresent(reason -> {
-            throw new TopicOperationException("Did not add partitions to topic " + topic + ": " + reason + ".", null);
+            throw new TopicOperationException(
+                    Reasons.from("Did not add partitions to topic " + topic + ": " + reason + ".", reason), null);
         });
         write(
                 "add partitions to topic " + topic,
@@ -164,8 +176,10 @@ final class TopicEdits {
         }
         if (!seen.id().equals(id)) {
             throw new TopicOperationException(
-                    "Did not delete topic " + topic + ": expected topic id " + id + ", found " + seen.id()
-                            + ". It is a different topic with the same name; check it before you delete it.",
+                    Reasons.typed(
+                            "Did not delete topic " + topic + ": expected topic id " + id + ", found " + seen.id()
+                                    + ". It is a different topic with the same name; check it before you delete it.",
+                            OutdatedPlanException::new),
                     null);
         }
         write(
@@ -194,7 +208,10 @@ final class TopicEdits {
             throw before.topics().isComplete() && before.topic(topic).isEmpty()
                     ? lookup.absent("change configs of", topic)
                     : new TopicOperationException(
-                            "Did not change configs of topic " + topic + ": " + reason + ".", null);
+                            Reasons.from(
+                                    "Did not change configs of topic " + topic + ": " + reason + ".",
+                                    before.topics().gaps().stream().map(Gap::cause)),
+                            null);
         });
         write(
                 "change configs of topic " + topic,

@@ -10,6 +10,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import java.util.EnumSet;
@@ -20,10 +21,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of {@link TopicOperations}, and its errors. */
@@ -95,9 +96,9 @@ final class TopicLookup {
 
     static void complete(List<Gap> gaps, String what) {
         if (!gaps.isEmpty()) {
+            List<String> reasons = gaps.stream().map(Gap::describe).toList();
             throw new TopicOperationException(
-                    "Did not " + what + ": " + gaps.stream().map(Gap::describe).collect(Collectors.joining("; ")),
-                    null);
+                    Reasons.concat("Did not ", what, ": ", Reasons.join("; ", reasons)), null);
         }
     }
 
@@ -107,11 +108,13 @@ final class TopicLookup {
 
     TopicOperationException absent(String what, String topic, @Nullable KafkaException cause) {
         return new TopicOperationException(
-                "Did not " + what + " topic " + topic + ": it does not exist. "
-                        + new MissingTopics(calls)
-                                .nearest(topic)
-                                .map(name -> "Did you mean " + name + "?")
-                                .orElse("Check the name and the cluster."),
+                Reasons.typed(
+                        "Did not " + what + " topic " + topic + ": it does not exist. "
+                                + new MissingTopics(calls)
+                                        .nearest(topic)
+                                        .map(name -> "Did you mean " + name + "?")
+                                        .orElse("Check the name and the cluster."),
+                        UnknownTopicOrPartitionException::new),
                 cause);
     }
 

@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
@@ -242,7 +243,10 @@ public final class TopicReconciler {
                 .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
                         left.drift().topic(),
                         Gap.Kind.NOT_ASKED,
-                        left.drift().describe() + " (" + left.reason() + ")")))));
+                        Reasons.from(
+                                left.drift().describe() + " (" + left.reason() + ")",
+                                left.reason(),
+                                left.drift().describe()))))));
         return OperationResult.allOf(results);
     }
 

@@ -4,6 +4,7 @@ package io.quorate.reassignment.durability;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.DiskRemedies;
 import io.quorate.internal.LostBroker;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.util.List;
@@ -39,7 +40,7 @@ public sealed interface DurabilityProblem extends Finding {
     record NotObserved(Gap gap) implements DurabilityProblem {
         @Override
         public String describe() {
-            return "Could not read " + gap.describe() + ".";
+            return Reasons.from("Could not read " + gap.describe() + ".", gap.cause());
         }
 
         @Override

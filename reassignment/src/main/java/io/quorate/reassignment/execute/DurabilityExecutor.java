@@ -6,6 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.JsonTree;
 import io.quorate.internal.StoredJson;
+import io.quorate.internal.text.Reasons;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.internal.run.ClusterGateway;
@@ -182,7 +183,8 @@ public final class DurabilityExecutor {
 
     private ClusterState check(DurabilityPlan plan) {
         if (!plan.problems().isEmpty()) {
-            throw new PlanRejectedException(List.of(plan.describe()));
+            throw new PlanRejectedException(List.of(
+                    Reasons.from(plan.describe(), plan.problems().stream().map(problem -> problem.describe()))));
         }
         ClusterState state = executor.observe(plan.clusterId(), Set.of());
         if (plan.needsAllTopics()) {

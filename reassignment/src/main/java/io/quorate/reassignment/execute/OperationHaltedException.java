@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.run.HaltException;
@@ -22,8 +23,10 @@ public final class OperationHaltedException extends KafkaOperationException {
 
     OperationHaltedException(String what, List<String> reasons, @Nullable Throwable cause) {
         super(
-                "Stopped while " + what + ". " + join(reasons)
-                        + ". The cluster is consistent; fix the cause, plan again, and run the new plan.",
+                Reasons.from(
+                        "Stopped while " + what + ". " + join(reasons)
+                                + ". The cluster is consistent; fix the cause, plan again, and run the new plan.",
+                        reasons.stream()),
                 cause);
         this.reasons = new ArrayList<>(reasons);
     }

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,12 @@ public final class PlanRejectedException extends KafkaOperationException {
     private final ArrayList<String> problems;
 
     PlanRejectedException(List<String> problems) {
-        super("The plan was rejected, and nothing was changed. " + String.join(" ", Repeats.similar(problems)), null);
+        super(
+                Reasons.from(
+                        "The plan was rejected, and nothing was changed. "
+                                + String.join(" ", Repeats.similar(problems)),
+                        problems.stream()),
+                null);
         this.problems = new ArrayList<>(problems);
     }
 

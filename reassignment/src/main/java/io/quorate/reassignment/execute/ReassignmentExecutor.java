@@ -6,6 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.Durations;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.Unregistration;
@@ -233,7 +234,7 @@ public final class ReassignmentExecutor {
             ClusterState state = observeAll();
             if (!state.topics().isComplete()) {
                 throw new PlanRejectedException(state.topics().gaps().stream()
-                        .map(gap -> "could not read " + gap.describe())
+                        .map(gap -> Reasons.concat("could not read ", gap.describe()))
                         .toList());
             }
             return resuming(run)

@@ -3,8 +3,10 @@ package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentProgress;
@@ -13,7 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The result of a reassignment run.
  *
@@ -63,7 +67,12 @@ public record ReassignmentResult(
     public record Unfinished(TopicPartition partition, MoveState state, String detail) {
         @Override
         public String toString() {
-            return partition + " " + state.describe() + (detail.isEmpty() ? "" : ": " + detail);
+            String text = partition + " " + state.describe() + (detail.isEmpty() ? "" : ": " + detail);
+            return switch (state) {
+                case DRIFTED, SKIPPED_RECREATED -> Reasons.typed(text, OutdatedPlanException::new);
+                case SKIPPED_DELETED -> Reasons.typed(text, UnknownTopicOrPartitionException::new);
+                default -> Reasons.from(text, detail);
+            };
         }
     }
 
@@ -129,7 +138,10 @@ public record ReassignmentResult(
         facts.forEach(fact -> text.append('\n').append(fact));
         Text.lines(unfinished, 10, "\nNot done: ").forEach(text::append);
         owed.forEach(item -> text.append("\nCleanup pending: ").append(item));
-        return text.toString();
+        Stream<String> reasons = Stream.concat(
+                failure.stream().map(e -> Reasons.causedBy("", e)),
+                unfinished.stream().map(Unfinished::toString));
+        return Reasons.from(text.toString(), reasons);
     }
 
     /**

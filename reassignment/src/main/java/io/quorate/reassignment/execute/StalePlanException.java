@@ -2,6 +2,8 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,8 +16,10 @@ public final class StalePlanException extends KafkaOperationException {
 
     StalePlanException(List<String> changes) {
         super(
-                "Stopped because the plan no longer matches the cluster: " + OperationHaltedException.join(changes)
-                        + ". Plan again and review the new plan.",
+                Reasons.typed(
+                        "Stopped because the plan no longer matches the cluster: "
+                                + OperationHaltedException.join(changes) + ". Plan again and review the new plan.",
+                        OutdatedPlanException::new),
                 null);
         this.changes = new ArrayList<>(changes);
     }

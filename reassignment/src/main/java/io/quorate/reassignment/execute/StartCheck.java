@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.text.Reasons;
 import io.quorate.reassignment.internal.admission.Preflight;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.Adoption;
@@ -15,12 +16,14 @@ import io.quorate.reassignment.internal.run.ThrottleConflict;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ReassignmentInProgressException;
 
 /** Checks a plan against the cluster before anything is changed. */
 record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean throttled) {
@@ -33,8 +36,11 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
 
     static void refuseProblems(ReassignmentPlan plan) {
         if (!plan.problems().isEmpty()) {
-            throw new PlanRejectedException(
-                    plan.problems().stream().map(PlanProblem::describe).toList());
+            // What was not seen goes first, and is the cause: a hidden topic also looks missing.
+            throw new PlanRejectedException(plan.problems().stream()
+                    .sorted(Comparator.comparing(problem -> !(problem instanceof PlanProblem.NotSeen)))
+                    .map(PlanProblem::describe)
+                    .toList());
         }
     }
 
@@ -74,7 +80,8 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
                 .filter(found -> !own.containsKey(found))
                 .toList();
         if (foreign == ForeignReassignments.REFUSE) {
-            Preflight.conflict(table, others).ifPresent(problems::add);
+            Preflight.conflict(table, others)
+                    .ifPresent(conflict -> problems.add(Reasons.typed(conflict, ReassignmentInProgressException::new)));
         }
         var unrelated = others.stream()
                 .filter(found -> table.find(found.partition()) < 0)
@@ -82,7 +89,9 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         if (throttled && !unrelated.isEmpty()) {
             control.retryOnce(() -> ThrottleConflict.find(
                             leftovers.throttles(), plan.moves(), unrelated, state.onlineBrokers()))
-                    .ifPresent(conflict -> problems.add(conflict + " Wait for it to finish, and plan again."));
+                    .ifPresent(conflict -> problems.add(Reasons.typed(
+                            conflict + " Wait for it to finish, and plan again.",
+                            ReassignmentInProgressException::new)));
         }
         refuseUnlessResumed(history, problems);
         return new Result(planId, table, problems, unknownThrottles(plan, state, control));

@@ -9,6 +9,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ClaimWarning;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
 import io.quorate.reassignment.plan.internal.placement.Placement;
@@ -88,8 +89,9 @@ final class ClusterReading {
             if (!unread.isEmpty()) {
                 problems.add(new PlanProblem.NotSeen(
                         "min.insync.replicas of " + Text.list(unread, 3),
-                        "a replication factor below it would block producers. "
-                                + advice(state.topicConfigs().gaps())));
+                        Reasons.concat(
+                                "a replication factor below it would block producers. ",
+                                advice(state.topicConfigs().gaps()))));
             }
         }
         return problems;
@@ -172,10 +174,13 @@ final class ClusterReading {
     }
 
     private static String advice(List<Gap> gaps) {
-        return (gaps.isEmpty() ? "" : Text.list(gaps.stream().map(Gap::describe).toList(), 3) + ". ")
+        String text = (gaps.isEmpty()
+                        ? ""
+                        : Text.list(gaps.stream().map(Gap::describe).toList(), 3) + ". ")
                 + (gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
                         ? "The cluster does not support this, so the goal cannot be planned."
                         : "Observe the cluster again, with a principal that is allowed to read it.");
+        return Reasons.from(text, gaps.stream().map(Gap::cause));
     }
 
     private ReplicaMap map() {

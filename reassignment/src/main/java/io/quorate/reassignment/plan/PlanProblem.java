@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import java.util.List;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /** A reason why there is no valid plan. */
 public sealed interface PlanProblem extends Finding {
@@ -40,7 +43,8 @@ public sealed interface PlanProblem extends Finding {
     record UnusableBroker(int broker, String reason) implements PlanProblem {
         @Override
         public String describe() {
-            return "Broker " + broker + ": " + reason;
+            return Reasons.typed(
+                    Reasons.concat("Broker " + broker + ": ", reason), InvalidReplicaAssignmentException::new);
         }
     }
 
@@ -53,7 +57,7 @@ public sealed interface PlanProblem extends Finding {
     record UnknownPartition(String name, String reason) implements PlanProblem {
         @Override
         public String describe() {
-            return name + ": " + reason;
+            return Reasons.typed(Reasons.concat(name, ": ", reason), InvalidReplicaAssignmentException::new);
         }
     }
 
@@ -67,9 +71,12 @@ public sealed interface PlanProblem extends Finding {
     record TooFewBrokers(String topic, int replicationFactor, int brokers) implements PlanProblem {
         @Override
         public String describe() {
-            return "Topic " + topic + " needs " + Text.count(replicationFactor, "replica") + " per partition, but only "
-                    + Text.count(brokers, "broker is", "brokers are")
-                    + " eligible. Start offline brokers, add or name more brokers, exclude fewer, or lower the replication factor.";
+            return Reasons.typed(
+                    "Topic " + topic + " needs " + Text.count(replicationFactor, "replica")
+                            + " per partition, but only "
+                            + Text.count(brokers, "broker is", "brokers are")
+                            + " eligible. Start offline brokers, add or name more brokers, exclude fewer, or lower the replication factor.",
+                    InvalidReplicationFactorException::new);
         }
     }
 
@@ -136,7 +143,7 @@ public sealed interface PlanProblem extends Finding {
     record NotSeen(String section, String reason) implements PlanProblem {
         @Override
         public String describe() {
-            return "Could not read " + section + ": " + reason;
+            return Reasons.from("Could not read " + section + ": " + reason, reason);
         }
     }
 }

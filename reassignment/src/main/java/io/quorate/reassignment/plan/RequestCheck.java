@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** What is wrong with a request before anything is placed: all of it, not only the first. */
 final class RequestCheck {
@@ -54,8 +56,11 @@ final class RequestCheck {
             move.brokers().forEach(this::receives);
             Set<String> unknown = new TreeSet<>(move.topics());
             cluster.topics().forEach(topic -> unknown.remove(topic.name()));
-            unknown.forEach(topic -> problems.add(
-                    new PlanProblem.UnknownPartition(topic, "cannot move the topic, because it does not exist.")));
+            unknown.forEach(topic -> problems.add(new PlanProblem.UnknownPartition(
+                    topic,
+                    Reasons.typed(
+                            "cannot move the topic, because it does not exist.",
+                            UnknownTopicOrPartitionException::new))));
         }
     }
 
@@ -154,7 +159,10 @@ final class RequestCheck {
         }
         for (String topic : unknown) {
             problems.add(new PlanProblem.UnknownPartition(
-                    topic, "cannot change the replication factor, because the topic does not exist."));
+                    topic,
+                    Reasons.typed(
+                            "cannot change the replication factor, because the topic does not exist.",
+                            UnknownTopicOrPartitionException::new)));
         }
     }
 

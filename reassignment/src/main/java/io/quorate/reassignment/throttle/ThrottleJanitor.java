@@ -7,10 +7,12 @@ import io.quorate.cluster.Claim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.LostBroker;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.journal.JournalSession;
@@ -190,7 +192,12 @@ public final class ThrottleJanitor {
                 removed.add(left);
                 changes.computeIfAbsent(left.resource(), any -> new HashMap<>()).put(left.key(), change(left));
             } else {
-                kept.put(left, "it has changed since it was reported, or could not be read again" + gaps);
+                String reason = Reasons.from(
+                        "it has changed since it was reported, or could not be read again" + gaps,
+                        report.gaps().stream()
+                                .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
+                                .map(Gap::cause));
+                kept.put(left, Reasons.typed(reason, OutdatedPlanException::new));
             }
         }
         Map<ConfigResource, KafkaException> failed = AdminCalls.writeAndRecheck(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.Map;
@@ -58,11 +59,12 @@ public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleE
 
     @Override
     public String describe() {
-        return isComplete()
+        String text = isComplete()
                 ? "All throttle configs have their expected values."
                 : missing.entrySet().stream()
                         .map(entry -> "Throttle of " + Texts.name(entry.getKey()) + " not updated: " + entry.getValue())
                         .sorted()
                         .collect(Collectors.joining("\n"));
+        return Reasons.from(text, missing.values().stream());
     }
 }

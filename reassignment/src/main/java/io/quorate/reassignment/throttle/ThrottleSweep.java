@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,12 @@ public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String
 
     @Override
     public String describe() {
-        return "Throttle configs removed: " + removed.size()
+        String text = "Throttle configs removed: " + removed.size()
                 + kept.entrySet().stream()
                         .map(entry -> "\nNot removed: " + entry.getKey().key() + " of "
                                 + Texts.name(entry.getKey().resource()) + ": " + entry.getValue())
                         .sorted()
                         .collect(Collectors.joining());
+        return Reasons.from(text, kept.values().stream());
     }
 }

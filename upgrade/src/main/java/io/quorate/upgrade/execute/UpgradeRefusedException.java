@@ -2,6 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,12 @@ public final class UpgradeRefusedException extends KafkaOperationException {
     }
 
     UpgradeRefusedException(String what, String changed, List<String> reasons) {
-        super("Cannot " + what + " (" + changed + " was changed): " + String.join(" ", Repeats.similar(reasons)), null);
+        super(
+                Reasons.from(
+                        "Cannot " + what + " (" + changed + " was changed): "
+                                + String.join(" ", Repeats.similar(reasons)),
+                        reasons.stream()),
+                null);
         this.reasons = new ArrayList<>(reasons);
     }
 

@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class Findings {
     static List<String> unseen(Observed<?> section) {
         List<String> words = new ArrayList<>();
         for (Gap gap : section.gaps()) {
-            words.add("could not read " + gap.describe());
+            words.add(Reasons.concat("could not read ", gap.describe()));
         }
         return words;
     }

@@ -8,6 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.FormerControllers;
 import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
@@ -60,7 +61,7 @@ final class NodeChecks {
         List<String> saw = new ArrayList<>();
         List<String> unseen = new ArrayList<>();
         for (Gap gap : survey.state().brokers().gaps()) {
-            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add("could not read " + gap.describe());
+            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add(Reasons.concat("could not read ", gap.describe()));
         }
         survey.state().brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)

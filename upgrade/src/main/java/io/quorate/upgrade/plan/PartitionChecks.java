@@ -8,6 +8,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.LostBroker;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -172,7 +173,7 @@ final class PartitionChecks {
         List<String> saw = new ArrayList<>();
         List<String> unseen = new ArrayList<>();
         for (Gap gap : state.reassignments().gaps()) {
-            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add("could not read " + gap.describe());
+            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add(Reasons.concat("could not read ", gap.describe()));
         }
         state.reassignments()
                 .orElse(List.of())

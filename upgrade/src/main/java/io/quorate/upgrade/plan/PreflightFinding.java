@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.error.ConsentRequiredException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
@@ -66,9 +68,12 @@ public record PreflightFinding(
         }
         String found =
                 Text.clauses(saw.stream().map(PreflightFinding::shortened).toList(), 10);
-        return verdict
+        String text = verdict
                 + (found.isEmpty() ? "" : ": " + found)
                 + (remedy.isEmpty() ? "" : (found.isEmpty() || found.endsWith(".") ? " " : ". ") + remedy);
+        return check == PreflightCheck.DATA_LOSS
+                ? Reasons.typed(text, ConsentRequiredException::new)
+                : Reasons.from(text, saw.stream());
     }
 
     /** {@return {@code ERROR} if it blocks the plan, {@code INFO} if the check passed, otherwise {@code WARNING}} */

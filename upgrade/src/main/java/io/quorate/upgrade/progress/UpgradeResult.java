@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
@@ -86,7 +87,7 @@ public record UpgradeResult(
         Repeats.similar(reasons).forEach(reason -> text.append("\n- ").append(reason));
         warnings.forEach(warning -> text.append("\nwarning: ").append(warning));
         timings.forEach(timing -> text.append("\n").append(timing.describe()));
-        return text.toString();
+        return Reasons.from(text.toString(), reasons.stream());
     }
 
     /**

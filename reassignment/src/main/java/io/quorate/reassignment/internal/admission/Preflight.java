@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.admission;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.plan.PartitionMove;
@@ -36,7 +37,7 @@ public final class Preflight {
         offline.forEach((node, count) -> problems.add("Broker " + node + " is offline, but would receive "
                 + Text.count(count, "replica") + ". Start it, or plan again without it."));
 
-        state.reassignments().gaps().forEach(gap -> problems.add("could not read " + gap.describe()));
+        state.reassignments().gaps().forEach(gap -> problems.add(Reasons.concat("could not read ", gap.describe())));
         return problems;
     }
 

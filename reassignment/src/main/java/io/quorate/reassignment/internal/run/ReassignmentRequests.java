@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.admission.DiskWatch;
@@ -180,7 +181,7 @@ public final class ReassignmentRequests {
             started.reasons()
                     .add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());
         } else {
-            started.refused().add(tracker.settle(move, MoveState.REFUSED, error.toString()));
+            started.refused().add(tracker.settle(move, MoveState.REFUSED, Reasons.causedBy(error.toString(), error)));
         }
     }
 

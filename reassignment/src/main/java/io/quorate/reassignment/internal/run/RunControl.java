@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.jar.RequiredJar;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.reassignment.throttle.TimeWindow;
@@ -290,7 +291,7 @@ public final class RunControl {
                 unanswered++;
                 String reason = e instanceof ClusterObservationException unseen
                         ? unseen.gap().describe()
-                        : "Kafka returned a retriable error: " + e.getMessage();
+                        : Reasons.causedBy("Kafka returned a retriable error: " + e.getMessage(), e);
                 // The message of a timeout has timestamps, which must not count as progress.
                 return new Look(List.of(reason), e.getClass(), Optional.empty());
             }
@@ -333,7 +334,7 @@ public final class RunControl {
             section.gaps().stream().filter(CallErrors::isFatal).findFirst().ifPresent(gap -> {
                 throw new HaltException("reading the cluster", List.of(gap.describe()));
             });
-            section.gaps().forEach(gap -> missing.add("could not read " + gap.describe()));
+            section.gaps().forEach(gap -> missing.add(Reasons.concat("could not read ", gap.describe())));
         }
         return missing;
     }

@@ -10,6 +10,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.upgrade.internal.FormerControllers;
 import io.quorate.upgrade.internal.roll.NodeRoller;
@@ -169,8 +170,10 @@ public final class FeatureFinalizer {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(
-                            step.feature() + " cannot be raised from " + level + " to " + step.toLevel() + ": "
-                                    + AdminErrors.reason(e),
+                            Reasons.causedBy(
+                                    step.feature() + " cannot be raised from " + level + " to " + step.toLevel() + ": "
+                                            + AdminErrors.reason(e),
+                                    e),
                             "This feature level is unchanged. " + remedy(AdminErrors.reason(e))
                                     + " Then finalize again."));
         }

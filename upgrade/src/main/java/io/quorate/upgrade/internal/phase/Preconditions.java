@@ -2,6 +2,8 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.Observed;
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
@@ -73,7 +75,7 @@ public record Preconditions(RunContext context) {
         if (!violations.isEmpty()) {
             List<String> reasons = new ArrayList<>(List.of(headline));
             reasons.addAll(violations);
-            reasons.add("Fix that and repeat the call, or plan again.");
+            reasons.add(Reasons.typed("Fix that and repeat the call, or plan again.", OutdatedPlanException::new));
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }

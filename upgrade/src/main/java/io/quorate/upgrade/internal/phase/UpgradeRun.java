@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.Canary;
@@ -117,7 +118,7 @@ public final class UpgradeRun {
                 reasons.addAll(down);
             }
         }
-        reasons.replaceAll(context.tracker()::redact);
+        reasons.replaceAll(reason -> Reasons.from(context.tracker().redact(reason), reason));
         end(outcome, reasons);
         return new UpgradeResult(
                 outcome,

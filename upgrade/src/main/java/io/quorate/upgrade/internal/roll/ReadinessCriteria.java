@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
@@ -36,7 +37,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
 
     private void checkController(ClusterState state, int nodeId, List<String> missing) {
         RunStoppedException.ifDenied(state.quorum().gaps());
-        state.quorum().gaps().forEach(gap -> missing.add("could not read " + gap.describe()));
+        state.quorum().gaps().forEach(gap -> missing.add(Reasons.concat("could not read ", gap.describe())));
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null) {
             return;
@@ -60,7 +61,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
         // A topic that was deleted since it was listed is no gap that matters.
         state.topics().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
-                .forEach(gap -> missing.add("could not read " + gap.describe()));
+                .forEach(gap -> missing.add(Reasons.concat("could not read ", gap.describe())));
         List<String> behind = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {

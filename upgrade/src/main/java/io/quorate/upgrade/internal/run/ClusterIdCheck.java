@@ -3,6 +3,8 @@ package io.quorate.upgrade.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -53,8 +55,10 @@ public final class ClusterIdCheck {
     private static Optional<String> mismatch(UpgradePlan plan, ClusterState state) {
         return plan.clusterId().equals(state.clusterId())
                 ? Optional.empty()
-                : Optional.of("The plan was made for cluster " + plan.clusterId()
-                        + ", but the client is connected to cluster " + state.clusterId()
-                        + ". Check bootstrap.servers, or make a plan for this cluster.");
+                : Optional.of(Reasons.typed(
+                        "The plan was made for cluster " + plan.clusterId()
+                                + ", but the client is connected to cluster " + state.clusterId()
+                                + ". Check bootstrap.servers, or make a plan for this cluster.",
+                        OutdatedPlanException::new));
     }
 }

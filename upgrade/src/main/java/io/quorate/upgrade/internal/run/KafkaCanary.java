@@ -9,6 +9,7 @@ import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.text.Reasons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,10 +113,12 @@ public final class KafkaCanary implements Canary {
             operation = "READ";
             return read(written);
         } catch (KafkaException e) {
-            return List.of("The canary topic " + topic + " could not be written and read: " + AdminErrors.reason(e)
-                    + (AdminErrors.classify(e) == AdminErrors.Kind.DENIED
-                            ? " Missing ACL: " + operation + " on topic " + topic + "."
-                            : ""));
+            return List.of(Reasons.causedBy(
+                    "The canary topic " + topic + " could not be written and read: " + AdminErrors.reason(e)
+                            + (AdminErrors.classify(e) == AdminErrors.Kind.DENIED
+                                    ? " Missing ACL: " + operation + " on topic " + topic + "."
+                                    : ""),
+                    e));
         }
     }
 

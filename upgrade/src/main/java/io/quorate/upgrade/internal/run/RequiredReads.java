@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
@@ -64,8 +65,10 @@ public final class RequiredReads {
         if (!last.isComplete()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "Could not read " + what + ": " + last.gaps().get(0).describe()
-                            + ". Fix that, then repeat the call to continue.");
+                    Reasons.from(
+                            "Could not read " + what + ": " + last.gaps().get(0).describe()
+                                    + ". Fix that, then repeat the call to continue.",
+                            last.gaps().get(0).cause()));
         }
         return last.value().orElseThrow();
     }

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.run;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,8 @@ public final class RunStoppedException extends RuntimeException {
     public static void ifDenied(List<Gap> gaps) {
         Optional<Gap> denied = denial(gaps);
         if (denied.isPresent()) {
-            throw new RunStoppedException(Outcome.BLOCKED, List.of(denied.get().describe() + ".", GRANT));
+            throw new RunStoppedException(
+                    Outcome.BLOCKED, List.of(Reasons.concat(denied.get().describe(), "."), GRANT));
         }
     }
 

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -65,6 +66,8 @@ public final class VisibilityGuard {
     }
 
     private static RunStoppedException refusal(Gap gap, String remedy) {
-        return new RunStoppedException(Outcome.BLOCKED, List.of("Refused to continue: " + gap.cause() + ".", remedy));
+        return new RunStoppedException(
+                Outcome.BLOCKED,
+                List.of(Reasons.from("Refused to continue: " + gap.cause() + ".", gap.cause()), remedy));
     }
 }

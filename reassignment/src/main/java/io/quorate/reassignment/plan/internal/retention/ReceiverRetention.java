@@ -5,11 +5,13 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.BrokerRelease;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.RetentionReset;
 import io.quorate.internal.config.InheritedChange;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
 import java.time.Instant;
@@ -62,7 +64,7 @@ public final class ReceiverRetention {
      */
     public record Difference(int broker, String reason, boolean refuses) {
         public String describe() {
-            return "Broker " + broker + ": " + reason;
+            return Reasons.concat("Broker " + broker + ": ", reason);
         }
     }
 
@@ -205,22 +207,20 @@ public final class ReceiverRetention {
         String kept = cause.kept().orElseThrow();
         String topics = Text.named("topic", topics(handovers.stream()));
         boolean refuses = cause.loses() && !allowed.contains(cause.receiver());
+        String reason = "with " + has.text() + (cause.loses() ? ", it would" : ", it may")
+                + (rejects ? " reject" : " delete")
+                + " records of " + topics
+                + " that broker " + leader + (rejects ? " accepts" : " keeps") + " with " + wanted.text()
+                + ". Set "
+                + (has.key().equals(wanted.key()) ? wanted.text() : strongest + "=" + kept)
+                + (has.isDynamic() ? " as its dynamic config, which overrides its file" : " in its file and restart it")
+                + ", or set " + cause.key() + "=" + kept + " on each topic."
+                + (refuses
+                        ? " To accept the loss, add allowDataLossOn(Set.of(" + cause.receiver()
+                                + ")) to the request or policy."
+                        : "");
         return new Difference(
-                cause.receiver(),
-                "with " + has.text() + (cause.loses() ? ", it would" : ", it may") + (rejects ? " reject" : " delete")
-                        + " records of " + topics
-                        + " that broker " + leader + (rejects ? " accepts" : " keeps") + " with " + wanted.text()
-                        + ". Set "
-                        + (has.key().equals(wanted.key()) ? wanted.text() : strongest + "=" + kept)
-                        + (has.isDynamic()
-                                ? " as its dynamic config, which overrides its file"
-                                : " in its file and restart it")
-                        + ", or set " + cause.key() + "=" + kept + " on each topic."
-                        + (refuses
-                                ? " To accept the loss, add allowDataLossOn(Set.of(" + cause.receiver()
-                                        + ")) to the request or policy."
-                                : ""),
-                refuses);
+                cause.receiver(), refuses ? Reasons.typed(reason, ConsentRequiredException::new) : reason, refuses);
     }
 
     private record Setting(String key, String text, boolean isDynamic) {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.targeted;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.LogDirRoom;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** A placement that the caller named: taken as it is, or refused with all that is wrong with it. */
 public final class TargetPlacement {
@@ -105,9 +107,11 @@ public final class TargetPlacement {
         if (topic == null || target.partition() >= topic.partitionCount()) {
             problems.add(new PlanProblem.UnknownPartition(
                     name.toString(),
-                    topic == null
-                            ? "the topic does not exist."
-                            : "the topic has only " + Text.count(topic.partitionCount(), "partition") + "."));
+                    Reasons.typed(
+                            topic == null
+                                    ? "the topic does not exist."
+                                    : "the topic has only " + Text.count(topic.partitionCount(), "partition") + ".",
+                            UnknownTopicOrPartitionException::new)));
             return;
         }
         if (wanted.put(name, target) != null) {

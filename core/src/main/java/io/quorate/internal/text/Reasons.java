@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.text;
+
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.ApiException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers which type of exception the reason for a failure stands for. Released records hold reasons as strings, and
+ * cannot gain a component, so the type is weakly attached to the identity of a private copy of the string. The text
+ * is never parsed. Concatenation loses the type: use {@link #from} or {@link #concat}.
+ *
+ * <p>Only the type is kept. A cause repeats the message that is thrown, so it cannot show what was redacted from that.
+ */
+public final class Reasons {
+    private static final Map<Key, Function<String, Throwable>> TYPES = new ConcurrentHashMap<>();
+    private static final ReferenceQueue<String> COLLECTED = new ReferenceQueue<>();
+
+    private Reasons() {}
+
+    /** The text with this type, unless it already has one. */
+    public static String typed(String text, Function<String, Throwable> type) {
+        if (text == null || TYPES.containsKey(new Key(text))) {
+            return text;
+        }
+        for (Object key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
+            TYPES.remove(key);
+        }
+        String copy = new String(text);
+        TYPES.put(new Key(copy), type);
+        return copy;
+    }
+
+    /** The text with the type of the first Kafka API error in the chain of causes. */
+    public static String causedBy(String text, Throwable error) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+                .limit(10) // a chain can be circular
+                .filter(ApiException.class::isInstance)
+                .map(Throwable::getClass)
+                .findFirst()
+                .map(type -> typed(text, message -> create(type, message)))
+                .orElseGet(() -> from(text, String.valueOf(error.getMessage())));
+    }
+
+    /** The text with the type of the first source that has one, unless it has its own. */
+    public static String from(String text, Stream<String> sources) {
+        return sources.flatMap(source -> Stream.ofNullable(TYPES.get(new Key(source))))
+                .findFirst()
+                .map(type -> typed(text, type))
+                .orElse(text);
+    }
+
+    public static String from(String text, String... sources) {
+        return from(text, Stream.of(sources));
+    }
+
+    public static String concat(String... parts) {
+        return from(String.join("", parts), parts);
+    }
+
+    public static String join(String separator, Collection<String> parts) {
+        return from(String.join(separator, parts), parts.stream());
+    }
+
+    /** The exception that the message stands for, if any. Its own message is an untyped copy, which ends the chain. */
+    public static @Nullable Throwable cause(String message) {
+        Function<String, Throwable> type = TYPES.get(new Key(message));
+        return type == null ? null : type.apply(new String(message));
+    }
+
+    private static Throwable create(Class<? extends Throwable> type, String message) {
+        try {
+            return type.getConstructor(String.class).newInstance(message);
+        } catch (ReflectiveOperationException e) {
+            return new ApiException(message);
+        }
+    }
+
+    private static final class Key extends WeakReference<String> {
+        private final int hash;
+
+        Key(String text) {
+            super(text, COLLECTED);
+            this.hash = System.identityHashCode(text);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return this == other || (other instanceof Key key && !refersTo(null) && refersTo(key.get()));
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+    }
+}
