@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -60,6 +61,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -89,7 +91,6 @@ class FailureCausesIT {
 
     private static Quorate root;
     private static Quorate guest;
-    private static Quorate stranger;
     private static Quorate away;
     private static KafkaConsumer<String, String> member;
 
@@ -97,7 +98,6 @@ class FailureCausesIT {
     static void connect() throws Exception {
         root = Quorate.connect(KAFKA.cluster().clientConfig());
         guest = Quorate.connect(KAFKA.cluster().principal("guest"));
-        stranger = Quorate.using(Admin.create(wrongLogin()));
         // Without SASL, the broker answers no request.
         Map<String, Object> plain = Map.of(
                 "bootstrap.servers",
@@ -123,7 +123,6 @@ class FailureCausesIT {
         member.close();
         root.close();
         guest.close();
-        stranger.admin().close(Duration.ZERO);
         away.admin().close(Duration.ZERO);
     }
 
@@ -137,10 +136,6 @@ class FailureCausesIT {
                         "create: unreachable",
                         () -> away.topicOperations().create("orders"),
                         () -> create(away, "orders", 1)),
-                row(
-                        "create: login",
-                        () -> stranger.topicOperations().create("orders"),
-                        () -> create(stranger, "orders", 1)),
                 row(
                         "create: too many replicas",
                         () -> root.topicOperations().create(new NewTopic("wide", 1, (short) 5)),
@@ -362,10 +357,6 @@ class FailureCausesIT {
                                 .requireSuccess(),
                         () -> describe(guest, "orders")),
                 row("claims: denied", () -> guest.claims().enable(), () -> create(guest, "orders", 1)),
-                row(
-                        "diagnosis: login",
-                        () -> ConnectionDiagnosis.of(wrongLogin()).requireSuccess(),
-                        () -> describe(stranger, "orders")),
                 row("move: missing", () -> move(root, "absent", 1), () -> reassign(root, "absent", 1)),
                 row("move: denied", () -> move(guest, "orders", 1), () -> reassign(guest, "orders", 1)),
                 row("move: unreachable", () -> move(away, "orders", 1), () -> reassign(away, "orders", 1)),
@@ -385,6 +376,17 @@ class FailureCausesIT {
                 row("restart: unreachable", () -> restart(away), () -> away.admin()
                         .listPartitionReassignments()
                         .reassignments()));
+    }
+
+    @Test
+    void aFailedLoginIsTheCause() {
+        try (Admin admin = Admin.create(wrongLogin())) {
+            Quorate stranger = Quorate.using(admin);
+            assertCause(() -> stranger.topicOperations().create("orders"), () -> create(stranger, "orders", 1));
+            assertCause(
+                    () -> ConnectionDiagnosis.of(wrongLogin()).requireSuccess(), () -> describe(stranger, "orders"));
+            assertStatus(502, stranger::observe);
+        }
     }
 
     @Test
@@ -425,14 +427,14 @@ class FailureCausesIT {
 
     @Test
     void aSecretThatTheBrokerQuotesIsNotInTheCause() {
-        var update = ConfigUpdate.of(Configs.topic("orders"))
+        var update = ConfigUpdate.of(Configs.broker(1))
                 .setUnchecked("plugin.token", "hunter2")
-                .set("segment.ms", "hunter2");
+                .set("log.roll.ms", "hunter2");
 
         assertThatThrownBy(
                         () -> root.configs().apply(root.configs().plan(update)).requireSuccess())
                 .cause()
-                .isInstanceOf(InvalidConfigurationException.class)
+                .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("[hidden]")
                 .hasMessageNotContaining("hunter2")
                 .hasNoCause();
@@ -444,17 +446,18 @@ class FailureCausesIT {
         assertStatus(403, () -> guest.topicOperations().create("mine"));
         assertStatus(404, () -> root.topicOperations().latestOffsets("absent"));
         assertStatus(409, () -> root.topicOperations().create("orders"));
-        assertStatus(502, () -> stranger.observe());
         assertStatus(503, () -> away.observe());
     }
 
     private static DynamicTest row(String name, ThrowingCallable quorate, Supplier<Future<?>> admin) {
-        return DynamicTest.dynamicTest(name, () -> {
-            Throwable expected = catchThrowable(() -> admin.get().get()).getCause();
-            assertThatThrownBy(quorate, name)
-                    .isInstanceOf(KafkaOperationException.class)
-                    .hasCauseExactlyInstanceOf(expected.getClass());
-        });
+        return DynamicTest.dynamicTest(name, () -> assertCause(quorate, admin));
+    }
+
+    private static void assertCause(ThrowingCallable quorate, Supplier<Future<?>> admin) {
+        Throwable expected = catchThrowable(() -> admin.get().get()).getCause();
+        assertThatThrownBy(quorate)
+                .isInstanceOf(KafkaOperationException.class)
+                .hasCauseExactlyInstanceOf(Objects.requireNonNull(expected).getClass());
     }
 
     private static void assertStatus(int expected, ThrowingCallable call) {
@@ -536,7 +539,7 @@ class FailureCausesIT {
         if (cause instanceof TopicExistsException || cause instanceof GroupNotEmptyException) return 409;
         if (cause instanceof OutdatedPlanException) return 412;
         if (cause instanceof ConsentRequiredException) return 428;
-        if (cause instanceof InvalidConfigurationException) return 400;
+        if (cause instanceof InvalidConfigurationException || cause instanceof InvalidRequestException) return 400;
         return cause instanceof RetriableException ? 503 : 500;
     }
 }
