@@ -14,7 +14,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -142,7 +141,7 @@ class TopicsAtStartIT {
                 .run(
                         context -> assertThat(context.getStartupFailure())
                                 .rootCause()
-                                .isInstanceOf(InvalidReplicationFactorException.class)
+                                .isInstanceOf(UnknownTopicOrPartitionException.class)
                                 .hasMessageContaining(
                                         "replication factor 5 requires 5 brokers, found 3 online; start more brokers, or declare replication factor 3"));
     }
