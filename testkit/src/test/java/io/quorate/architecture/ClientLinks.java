@@ -41,7 +41,48 @@ public final class ClientLinks {
                     + " before that is used")
             .allowEmptyShould(true);
 
+    @ArchTest
+    static final ArchRule WHAT_IS_DEPRECATED_IS_ONLY_A_FALLBACK = classes()
+            .should(linkWithoutDeprecatedMembers())
+            .because("the next major release of kafka-clients removes them. Ask for the ClientFeature of the"
+                    + " replacement first, in the same method or in each of its callers")
+            .allowEmptyShould(true);
+
     private ClientLinks() {}
+
+    private static ArchCondition<JavaClass> linkWithoutDeprecatedMembers() {
+        return new ArchCondition<>("link without the deprecated members of kafka-clients") {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                type.getAccessesFromSelf().stream()
+                        .filter(access -> isDeprecated(access) && !isFallback(access))
+                        .forEach(access -> events.add(SimpleConditionEvent.violated(access, access.getDescription())));
+            }
+        };
+    }
+
+    private static boolean isDeprecated(JavaAccess<?> access) {
+        return access.getTargetOwner().getName().startsWith(OtherClient.KAFKA)
+                && (access.getTarget().isAnnotatedWith(Deprecated.class)
+                        || access.getTargetOwner().isAnnotatedWith(Deprecated.class));
+    }
+
+    private static boolean isFallback(JavaAccess<?> access) {
+        JavaCodeUnit unit = access.getOrigin();
+        boolean overrides = unit.isMethod()
+                && unit.getName().equals(access.getName())
+                && unit.getOwner().isAssignableTo(access.getTargetOwner().getName());
+        var callers = unit.getAccessesToSelf();
+        return overrides
+                || followsFeatureCheck(access)
+                || (!callers.isEmpty() && callers.stream().allMatch(ClientLinks::followsFeatureCheck));
+    }
+
+    private static boolean followsFeatureCheck(JavaAccess<?> access) {
+        return access.getOrigin().getFieldAccesses().stream()
+                .anyMatch(asked -> asked.getTargetOwner().getSimpleName().equals("ClientFeature")
+                        && asked.getLineNumber() <= access.getLineNumber());
+    }
 
     private static ArchCondition<JavaClass> linkWithEverySupportedClient() {
         return new ArchCondition<>("link with kafka-clients " + SUPPORTED) {

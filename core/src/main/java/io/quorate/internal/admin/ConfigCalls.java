@@ -167,6 +167,9 @@ public final class ConfigCalls {
 
     @SuppressWarnings({"deprecation", "removal"}) // the only listing before 4.1
     public Reply<List<String>> metricsSubscriptions() {
+        if (ClientFeature.CONFIG_RESOURCES.isAvailable()) {
+            return names(ConfigResource.Type.CLIENT_METRICS);
+        }
         return calls.read(Call.single("ListClientMetricsResources", timeoutMs -> admin.listClientMetricsResources(
                                         new ListClientMetricsResourcesOptions().timeoutMs(timeoutMs))
                                 .all())

@@ -2,7 +2,7 @@
 package io.quorate.testkit.assertion;
 
 import io.quorate.testkit.internal.ClientFeature;
-import java.util.ArrayList;
+import io.quorate.testkit.internal.Consumers;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -167,7 +167,6 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /** Depending on the release, a group that does not exist is reported as an error or as a dead group without members. */
-    @SuppressWarnings({"deprecation", "removal"}) // listGroups needs kafka-clients 4.0
     private Observed observe() throws ExecutionException, InterruptedException, TimeoutException {
         try {
             ConsumerGroupDescription group = describe();
@@ -179,10 +178,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
                 throw e;
             }
         }
-        List<String> existing = new ArrayList<>();
-        for (var group : Awaited.get(actual.listConsumerGroups().valid())) {
-            existing.add(group.groupId());
-        }
+        List<String> existing = Awaited.get(Consumers.groupIds(actual));
         return new Observed(null, Seen.missing("consumer group", existing));
     }
 

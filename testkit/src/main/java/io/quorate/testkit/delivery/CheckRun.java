@@ -91,6 +91,8 @@ final class CheckRun implements Waiter {
             CheckRun run = new CheckRun(cluster, checks.get(0).settings(), faults);
             try {
                 return run.reports(checks);
+            } catch (RuntimeException e) {
+                throw withLogs(e, run.supervisor.keepLogs());
             } finally {
                 checks.forEach(check -> check.process().ifPresent(TestApplication::kill));
                 run.subjects.forEach(subject -> subject.traffic().close());
@@ -100,6 +102,21 @@ final class CheckRun implements Waiter {
             Thread.currentThread().interrupt();
             throw new WorkloadException("The delivery check was interrupted.", e);
         }
+    }
+
+    /** Names the logs in a failure, which keeps its type and its cause. */
+    private static RuntimeException withLogs(RuntimeException failure, String logs) {
+        if (logs.isEmpty()) {
+            return failure;
+        }
+        if (failure.getClass() != WorkloadException.class) {
+            failure.addSuppressed(new WorkloadException(logs.strip(), null));
+            return failure;
+        }
+        WorkloadException named = new WorkloadException(failure.getMessage() + logs, failure.getCause());
+        named.setStackTrace(failure.getStackTrace());
+        Stream.of(failure.getSuppressed()).forEach(named::addSuppressed);
+        return named;
     }
 
     /** The next test may use the same groups. */
@@ -145,6 +162,7 @@ final class CheckRun implements Waiter {
         for (Subject subject : subjects) {
             subject.traffic().stopSending();
             coverage.complete(subject, phases);
+            subject.evidence().log = subject.check().process().map(TestApplication::log);
             DeliveryReport report =
                     new DeliveryReport(subject.ledger(), subject.evidence(), settings.seed(), phases, incomplete);
             if (incomplete.isEmpty()) {
@@ -255,12 +273,16 @@ final class CheckRun implements Waiter {
             throw new Incomplete("An input call did not return within " + Texts.seconds(timeout()) + ".");
         }
         long stopped = time.nanos();
+        // A missing item may be waiting for its retry.
+        await(settings.missingTimeout(), () -> subjects.stream()
+                .noneMatch(subject -> subject.ledger().hasMissing()));
         Duration limit = timeout().plus(settings.settleTime()).plus(latency);
         for (Subject subject : subjects) {
             if (!await(limit, () -> isSettled(subject, stopped, latency))) {
                 throw new Incomplete("The output did not settle within " + Texts.seconds(limit)
                         + " after the last input." + subject.traffic().diagnosis());
             }
+            subject.evidence().waited = Duration.ofNanos(time.nanos() - stopped);
         }
     }
 

@@ -59,6 +59,7 @@ public final class DeliveryCheck {
     private @Nullable Hook start;
     private @Nullable Set<DeliveryFault> selected;
     private @Nullable Duration timeout;
+    private @Nullable Duration missingTimeout;
     private @Nullable String inputTopic;
     private final Map<String, Supplier<Output>> outputTopics = new LinkedHashMap<>();
     private boolean secondInstance;
@@ -103,6 +104,7 @@ public final class DeliveryCheck {
             Duration faultDuration,
             Duration startTimeout,
             Duration timeout,
+            Duration missingTimeout,
             Duration settleTime) {}
 
     private DeliveryCheck(TestCluster cluster) {
@@ -291,6 +293,10 @@ public final class DeliveryCheck {
      * <code>${quorate.instance}</code>. If one of them exits, or the new one joins no group, the application is only stopped and started,
      * and the report says so.
      *
+     * <p>The check fails if the output stalls for {@link #timeout} because the rebalance does not end, or because the old instance no longer
+     * reads its partitions. The new one may stand by until the old one has stopped. Instances that share a {@code group.instance.id}
+     * replace each other without a rebalance, so the report lists moving partitions as not tested.
+     *
      * @return this
      */
     public DeliveryCheck allowSecondInstance() {
@@ -322,6 +328,8 @@ public final class DeliveryCheck {
     /**
      * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}.
      * Hooks leave executors, buffers and caches alive, so the run is not conclusive: prefer {@link #application}.
+     * If the input names offsets, as {@link #inputTopic} does, the report says whether commits ran ahead of the output, which is a bug
+     * unless the items are stored, as in an outbox.
      *
      * @param stopHook stops the application, or at least its consumers
      * @param startHook starts it again
@@ -394,7 +402,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets the highest rate of the input, over all keys, apart from short bursts. The application must be faster. If not set, 40.
+     * Sets the highest rate of the input, over all keys, apart from short bursts. The application must be faster. The rate drops while it
+     * catches up. If not set, 40.
      *
      * @param rate 1 to 1,000
      * @return this
@@ -417,8 +426,13 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long the application may take to deliver again after a fault. If not set, 90 seconds, and without {@link #application}, 30
-     * for the first items.
+     * Sets how long the application may take to deliver again after a fault or a rebalance, and how long the check waits for missing
+     * items after the last input. Raise it above the longest delay of the application's retries. If not set, 90 seconds, and without
+     * {@link #application}, 30 for the first items.
+     *
+     * <p>An application that delivers nothing new for 8 seconds after failed sends or the outage of a dependency is restarted. After {@link
+     * DeliveryFault#BELOW_MIN_ISR}, a deployment, or an outage in a run without crashes, it first gets this time to retry, unless a
+     * consumer has left its group.
      *
      * @param duration more than zero
      * @return this
@@ -429,8 +443,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long the output must be unchanged at the end before it is judged, for loss and for duplicates. Raise it above the
-     * longest backoff of the application's retries. If not set, 10 seconds.
+     * Sets how long the output must be unchanged at the end before it is judged. Raise it if a duplicate may come later than
+     * that. Missing items get {@link #timeout}. If not set, 10 seconds.
      *
      * @param duration more than zero
      * @return this
@@ -451,6 +465,12 @@ public final class DeliveryCheck {
      */
     public DeliveryReport run() {
         return CheckRun.run(cluster, List.of(this)).get(0).requireComplete();
+    }
+
+    /** For tests that expect a loss: a short {@link #timeout} would also limit the start and each recovery. */
+    DeliveryCheck missingTimeout(Duration duration) {
+        missingTimeout = duration;
+        return this;
     }
 
     Settings settings() {
@@ -478,6 +498,7 @@ public final class DeliveryCheck {
                     selected == null || !selected.contains(fault) || canRestart(),
                     fault + " needs restartWith(stop, start) or application(process).");
         }
+        Duration recovery = timeout == null ? Duration.ofSeconds(90) : timeout;
         return new Settings(
                 faults,
                 selected != null,
@@ -485,7 +506,8 @@ public final class DeliveryCheck {
                 seed,
                 faultDuration,
                 timeout == null ? Duration.ofSeconds(application == null ? 30 : 90) : timeout,
-                timeout == null ? Duration.ofSeconds(90) : timeout,
+                recovery,
+                missingTimeout == null ? recovery : missingTimeout,
                 settleTime);
     }
 

@@ -43,6 +43,7 @@ public enum DeliveryFault {
     /**
      * Makes the brokers reject the records of each topic that the application writes, with an error that producers do not retry. The
      * topic's timestamp limits, or with transactions its size limit, are lowered for that, and restored. An application that exits or stalls is restarted.
+     * Records younger than 1 ms are not rejected, nor are transactional batches of up to 78 bytes.
      * Without {@link DeliveryCheck#application}, it runs only if it is selected and {@link #CRASH_DURING_OUTAGE} is not, so not with {@code values()}.
      */
     FAILED_SENDS,
@@ -52,12 +53,12 @@ public enum DeliveryFault {
      */
     CRASH_DURING_OUTAGE,
     /**
-     * Blocks the network threads of the application's producers, so that sends neither succeed nor fail, gives it time to commit, and
+     * Blocks the network threads of the application's producers, so that sends neither succeed nor fail, gives it up to 6 seconds to commit, and
      * sends it SIGKILL. Even if it is selected, it is left out without {@link DeliveryCheck#application} or without a producer.
      */
     CRASH_WHILE_SENDS_HANG,
     /**
-     * Puts a backlog in at once, sends the application SIGTERM while it works that off, and starts it again. With {@link
+     * Puts a backlog in at once, sends the application SIGTERM while it works that off (and SIGKILL 30 seconds later), and starts it again. With {@link
      * DeliveryCheck#allowSecondInstance}, the new instance starts first. Even if it is selected, it is left out without {@link
      * DeliveryCheck#application} or on a system without SIGTERM.
      */

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * What a {@link DeliveryCheck} found. The {@code assert} methods throw an {@link AssertionError} that names the items, the fault, what
- * was seen and, if that excludes the others, the likely cause.
+ * was seen and, if that excludes the others, the likely cause. With {@link DeliveryCheck#application}, a failure also keeps the application's
+ * log and the brokers' files, and names the log. If the cluster is closed or not the test's own, the log is kept in {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -61,6 +62,8 @@ public final class DeliveryReport {
     private final List<String> unreplicated;
     private final List<String> summary = new ArrayList<>();
     private final Chart chart;
+    private final Duration waited;
+    private final Optional<ApplicationLog> log;
 
     DeliveryReport(Ledger ledger, Evidence evidence, long seed, List<Phase> phases, Optional<String> incomplete) {
         this.seed = seed;
@@ -72,6 +75,8 @@ public final class DeliveryReport {
         this.stalls = ledger.stalls();
         this.phases = List.copyOf(phases);
         this.incomplete = incomplete;
+        this.waited = evidence.waited;
+        this.log = evidence.log;
         Causes known = new Causes(ledger, evidence, problems);
         problems.forEach(problem -> causes.computeIfAbsent(problem, known::of));
         this.inconclusive = List.copyOf(evidence.gaps);
@@ -224,7 +229,7 @@ public final class DeliveryReport {
 
     DeliveryReport requireComplete() {
         if (incomplete.isPresent()) {
-            throw new AssertionError(incomplete.get() + "\n\n" + describe());
+            throw failure(incomplete.get());
         }
         return this;
     }
@@ -250,6 +255,10 @@ public final class DeliveryReport {
                                 .distinct()
                                 .toList()),
                         cause)));
+        if (found.stream().anyMatch(problem -> problem.kind() == Anomaly.Kind.LOST)) {
+            text.append("\nThe check waited " + Texts.seconds(waited)
+                    + " after the last input. If the application retries later than that, raise timeout.");
+        }
         return failIf(!found.isEmpty(), text.toString());
     }
 
@@ -260,10 +269,15 @@ public final class DeliveryReport {
                 : "during " + String.join(", ", faults);
     }
 
+    private AssertionError failure(String message) {
+        return new AssertionError(
+                message + "\n\n" + describe() + log.map(ApplicationLog::keep).orElse(""));
+    }
+
     private DeliveryReport failIf(boolean failed, String message) {
         requireComplete();
         if (failed) {
-            throw new AssertionError(message + "\n\n" + describe());
+            throw failure(message);
         }
         return this;
     }

@@ -2,10 +2,12 @@
 package io.quorate.testkit.delivery;
 
 import io.quorate.testkit.internal.Texts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -37,6 +39,11 @@ final class Evidence {
     final Set<String> unreplicated = new TreeSet<>();
     int kills;
     int exits;
+
+    /** How long the output was read after the last input. */
+    Duration waited = Duration.ZERO;
+
+    Optional<ApplicationLog> log = Optional.empty();
 
     List<String> exercised() {
         List<String> all = new ArrayList<>();

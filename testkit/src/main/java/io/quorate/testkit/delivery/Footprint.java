@@ -3,6 +3,7 @@ package io.quorate.testkit.delivery;
 
 import io.quorate.testkit.fault.internal.Answers;
 import io.quorate.testkit.internal.ClientFeature;
+import io.quorate.testkit.internal.Consumers;
 import io.quorate.testkit.load.WorkloadException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,8 +63,8 @@ final class Footprint implements Outage.View {
     /** A consumer group or a streams group. A simple one has only the commits of consumers that assign their partitions themselves. */
     record Group(String groupId, int coordinator, boolean isSimple, List<Member> members) {}
 
-    /** A member of a group, with the topics of which it has partitions. */
-    record Member(String id, Set<String> topics) {}
+    /** A member of a group, with its assignment. */
+    record Member(String id, Set<TopicPartition> partitions) {}
 
     private final Admin admin;
 
@@ -118,11 +119,8 @@ final class Footprint implements Outage.View {
                 .collect(Collectors.toSet());
     }
 
-    @SuppressWarnings({"deprecation", "removal"}) // listGroups needs kafka-clients 4.0
     List<Group> describeGroups() throws InterruptedException {
-        List<String> groups = get("consumer groups", admin.listConsumerGroups().valid()).stream()
-                .map(listing -> listing.groupId())
-                .toList();
+        List<String> groups = get("consumer groups", Consumers.groupIds(admin));
         List<Group> described = new ArrayList<>();
         for (var group : admin.describeConsumerGroups(groups).describedGroups().values()) {
             ifKnown("consumer groups", group).map(Footprint::group).ifPresent(described::add);
@@ -135,11 +133,8 @@ final class Footprint implements Outage.View {
 
     private static Group group(ConsumerGroupDescription group) {
         List<Member> members = group.members().stream()
-                .map(member -> new Member(
-                        member.consumerId(),
-                        member.assignment().topicPartitions().stream()
-                                .map(TopicPartition::topic)
-                                .collect(Collectors.toSet())))
+                .map(member ->
+                        new Member(member.consumerId(), member.assignment().topicPartitions()))
                 .toList();
         return new Group(group.groupId(), group.coordinator().id(), group.isSimpleConsumerGroup(), members);
     }

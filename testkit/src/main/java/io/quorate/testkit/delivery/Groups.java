@@ -49,7 +49,7 @@ final class Groups {
             group.members().forEach(member -> {
                 sizes.merge(group.groupId(), 1, Integer::sum);
                 Set<String> read = topics.computeIfAbsent(group.groupId(), id -> new HashSet<>());
-                read.addAll(member.topics());
+                member.partitions().forEach(partition -> read.add(partition.topic()));
             });
         }
         return sizes;

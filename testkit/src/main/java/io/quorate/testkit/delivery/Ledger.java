@@ -222,6 +222,11 @@ final class Ledger {
         return byKey.get(sent.key).stream().limit(sent.sequence).allMatch(earlier -> earlier.deliveredAt.isEmpty());
     }
 
+    /** Whether an accepted item has yet to come out. */
+    synchronized boolean hasMissing() {
+        return items.stream().anyMatch(sent -> sent.deliveredAt.isEmpty() && outcome(sent) == Outcome.ACKNOWLEDGED);
+    }
+
     /** Whether an accepted item is missing, although a later one of its key has come out. */
     synchronized boolean hasSkipped() {
         return items.stream().anyMatch(sent -> isSkipped(sent) && outcome(sent) == Outcome.ACKNOWLEDGED);

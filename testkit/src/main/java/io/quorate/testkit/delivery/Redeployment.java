@@ -5,10 +5,12 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.internal.Await;
 import io.quorate.testkit.cluster.internal.jvm.NodeProcess;
 import io.quorate.testkit.delivery.Footprint.Member;
+import io.quorate.testkit.delivery.Footprint.Partition;
 import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,12 +77,12 @@ final class Redeployment {
                 run.await(limit, () -> exited.holds() || !groupsWith(isNew).isEmpty());
         boolean moved = joined
                 && awaitWithBacklog(() -> exited.holds()
-                        || !groupsWith(isNew.and(member -> !member.topics().isEmpty()))
+                        || !groupsWith(isNew.and(member -> !member.partitions().isEmpty()))
                                 .isEmpty());
         boolean replaced = moved && Collections.disjoint(groupsWith(isNew), groupsWith(isNew.negate()));
-        if (moved && !exited.holds()) {
+        if (joined && !exited.holds()) {
+            requireProgress(isNew, exited);
             // What the first instance has dropped is lost only once it has committed past it.
-            run.catchUp(List.of(subject), time.nanos(), Liveness.PATIENCE);
             run.awaitCommitOfSkipped();
         }
         if (!second.isAlive() || !joined) {
@@ -111,6 +113,54 @@ final class Redeployment {
         terminate();
         takeOver(old, started, liveness);
         return "started a second instance, and stopped the first during a backlog";
+    }
+
+    /** Stopping the first instance would hide that it is stuck. The second may be a standby, and is judged once it runs alone. */
+    private void requireProgress(Predicate<Member> isNew, Waiter.Condition exited) throws InterruptedException {
+        List<Partition> before = run.footprint().sample();
+        long since = time.nanos();
+        if (run.catchUp(List.of(subject), since, Liveness.PATIENCE)) {
+            return;
+        }
+        List<Partition> ends = run.footprint().sample().stream()
+                .filter(end -> !before.contains(end))
+                .toList();
+        Ledger ledger = subject.ledger();
+        if (!run.await(
+                run.timeout(),
+                () -> exited.holds() || ledger.stalledKeys(since).isEmpty() || firstHasRead(ends, isNew))) {
+            throw new CheckRun.Incomplete(
+                    "The application stalled in the rebalance with a second instance: no new item of "
+                            + Texts.list(ledger.stalledKeys(since)) + " reached the output in "
+                            + Texts.seconds(Liveness.PATIENCE.plus(run.timeout())) + "."
+                            + subject.traffic().diagnosis()
+                            + " Check that the first instance goes on after partitions are revoked, and that the two share no"
+                            + " transactional.id. If a rebalance takes longer, raise timeout." + subject.log());
+        }
+    }
+
+    /** Whether the rebalance is over, and the first instance has committed those of some end offsets whose partitions it has. */
+    private boolean firstHasRead(List<Partition> ends, Predicate<Member> isNew) throws InterruptedException {
+        for (var group : run.supervisor().members(subject).entrySet()) {
+            Collection<Member> members = group.getValue();
+            if (members.stream().noneMatch(isNew)) {
+                continue;
+            }
+            var commits = run.groups().lowestCommits(List.of(group.getKey()));
+            var kept = members.stream()
+                    .filter(isNew.negate())
+                    .flatMap(member -> member.partitions().stream())
+                    .toList();
+            boolean rebalancing =
+                    members.stream().allMatch(member -> member.partitions().isEmpty());
+            if (rebalancing
+                    || ends.stream()
+                            .anyMatch(end -> kept.contains(end.name())
+                                    && commits.getOrDefault(end.name(), 0L) < end.offsets())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void takeOver(Set<String> old, long started, Liveness liveness) throws InterruptedException {

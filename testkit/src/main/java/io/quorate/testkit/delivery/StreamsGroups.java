@@ -12,6 +12,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /** Reads the groups with {@code group.protocol=streams}, which are not listed as consumer groups. Needs kafka-clients 4.1. */
@@ -44,15 +45,16 @@ final class StreamsGroups {
     private static Group group(StreamsGroupDescription group) {
         List<Member> members = new ArrayList<>();
         for (var member : group.members()) {
-            Set<String> topics = new HashSet<>();
+            Set<TopicPartition> partitions = new HashSet<>();
             for (var subtopology : group.subtopologies()) {
-                if (member.assignment().activeTasks().stream()
-                        .anyMatch(tasks -> tasks.subtopologyId().equals(subtopology.subtopologyId()))) {
-                    topics.addAll(subtopology.sourceTopics());
-                    topics.addAll(subtopology.repartitionSourceTopics().keySet());
-                }
+                Set<String> topics = new HashSet<>(subtopology.sourceTopics());
+                topics.addAll(subtopology.repartitionSourceTopics().keySet());
+                member.assignment().activeTasks().stream()
+                        .filter(tasks -> tasks.subtopologyId().equals(subtopology.subtopologyId()))
+                        .flatMap(tasks -> tasks.partitions().stream())
+                        .forEach(number -> topics.forEach(topic -> partitions.add(new TopicPartition(topic, number))));
             }
-            members.add(new Member(member.memberId(), topics));
+            members.add(new Member(member.memberId(), partitions));
         }
         return new Group(group.groupId(), group.coordinator().id(), false, members);
     }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Stops and starts the applications, and restarts a process that exits by itself. */
@@ -64,6 +65,11 @@ final class Supervisor {
 
     void requireTestCluster() {
         launched.forEach(process -> process.clients().requireNoneRefused());
+    }
+
+    /** Keeps the logs of the processes, and returns the lines that name them. */
+    String keepLogs() {
+        return launched.stream().map(process -> process.log().keep()).collect(Collectors.joining());
     }
 
     void watch() throws InterruptedException {

@@ -3,7 +3,6 @@ package io.quorate.testkit.delivery;
 
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.internal.ClusterFiles;
-import io.quorate.testkit.cluster.internal.LogTail;
 import io.quorate.testkit.cluster.internal.OpenClusters;
 import io.quorate.testkit.cluster.internal.jvm.NodeJava;
 import io.quorate.testkit.cluster.internal.jvm.NodeProcess;
@@ -73,7 +72,9 @@ public final class TestApplication {
     private volatile @Nullable NodeProcess process;
     private volatile @Nullable NodeProcess second;
     private volatile @Nullable ApplicationClients clients;
+    private volatile @Nullable ApplicationLog log;
     private volatile int instance = 1;
+    private int runs;
 
     private TestApplication(String... launch) {
         this.launch = List.of(launch);
@@ -83,11 +84,23 @@ public final class TestApplication {
      * Describes an application on the test's class path, which includes test classes and resources. Modules are put on the
      * class path too.
      *
+     * <p>In Kotlin, {@code ShopApplication::class.java} also finds a top-level {@code main} in {@code ShopApplication.kt}. For one in
+     * another file, such as {@code Main.kt}, pass {@code Class.forName("shop.MainKt")}.
+     *
      * @param mainClass the class with the {@code main} method
      * @return the application, not yet started
      */
     public static TestApplication of(Class<?> mainClass) {
-        return new TestApplication("-cp", classPath(mainClass), mainClass.getName());
+        return new TestApplication("-cp", classPath(mainClass), mainClassName(mainClass));
+    }
+
+    /** Kotlin compiles top-level functions into a class that Kotlin source cannot name. */
+    private static String mainClassName(Class<?> given) {
+        String ofFile = given.getName() + "Kt";
+        boolean topLevel = given.getResource("/" + ofFile.replace('.', '/') + ".class") != null
+                && Stream.of(given.getMethods())
+                        .noneMatch(method -> method.getName().equals("main"));
+        return topLevel ? ofFile : given.getName();
     }
 
     /**
@@ -160,10 +173,16 @@ public final class TestApplication {
     synchronized void prepare(TestCluster cluster, List<String> nodes) {
         requireStopped();
         instance = 1;
+        runs++;
+        log = new ApplicationLog(cluster, directory().resolve("log-" + runs));
         clients = new ApplicationClients(
                 directory(),
                 cluster.clientConfig().get("bootstrap.servers") + " " + nodes,
                 args + " " + jvmOptions + " " + properties + " " + environment);
+    }
+
+    ApplicationLog log() {
+        return Objects.requireNonNull(log);
     }
 
     ApplicationClients clients() {
@@ -215,9 +234,8 @@ public final class TestApplication {
         Map<String, Object> placeholders = new HashMap<>(connection);
         placeholders.put("quorate.instance", number);
         environment.forEach((name, value) -> variables.put(name, resolve(value, placeholders)));
-        Path files = directory();
         // A file keeps passwords out of the process list, and takes a class path of any length.
-        Path options = files.resolve("options");
+        Path options = directory().resolve("options");
         try {
             Files.write(options, options(connection, placeholders).getBytes(System.getProperty("native.encoding")));
         } catch (IOException e) {
@@ -226,7 +244,7 @@ public final class TestApplication {
         List<String> command =
                 new ArrayList<>(List.of(NodeJava.current().executable().toString(), "@" + options));
         args.forEach(argument -> command.add(resolve(argument, placeholders)));
-        NodeProcess started = NodeProcess.start(command, Path.of("").toAbsolutePath(), files.resolve("log"), variables);
+        NodeProcess started = NodeProcess.start(command, Path.of("").toAbsolutePath(), log().file(), variables);
         // Windows has no shell for the watchdog, which leaves the shutdown hook.
         if (File.separatorChar == '/') {
             PausedProcess.watch(started.pid());
@@ -276,8 +294,7 @@ public final class TestApplication {
 
     /** The end of what all its processes wrote to standard output and error, indented. */
     String logTail() {
-        Path files = directory;
-        return files == null ? "    (not started)" : LogTail.of(files.resolve("log"));
+        return log == null ? "    (not started)" : log().tail();
     }
 
     private Path directory() {

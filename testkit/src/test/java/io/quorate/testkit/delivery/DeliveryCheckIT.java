@@ -233,7 +233,7 @@ class DeliveryCheckIT {
     }
 
     private static DeliveryCheck check() {
-        return DeliveryCheck.on(cluster).keys(4).itemsPerSecond(6).seed(SEED);
+        return DeliveryCheck.on(cluster).keys(4).itemsPerSecond(6).seed(SEED).missingTimeout(Duration.ZERO);
     }
 
     private static void createTopic(String... names) throws Exception {

@@ -106,6 +106,26 @@ class DeliveryEvidenceIT {
     }
 
     @Test
+    void aFailedStartShowsItsCauseAndKeepsTheLog() throws Exception {
+        createTopic("unstarted");
+
+        // A cluster of the test's own would keep its files too.
+        try (TestCluster connected = TestCluster.connect(cluster.clientConfig())) {
+            assertThatThrownBy(DeliveryCheck.on(connected)
+                            .application(TestApplication.of(Lifecycles.FailedStart.class))
+                            .inputTopic("unstarted", item -> "" + item.id())
+                            .output(List::of)::run)
+                    .isInstanceOf(WorkloadException.class)
+                    .hasMessageContainingAll("exited before the first fault", "shop.url is not set")
+                    .satisfies(error -> {
+                        Path log = ApplicationLogTest.named(error.getMessage());
+                        assertThat(Files.readAllLines(log)).hasSizeGreaterThan(200);
+                        Files.delete(log);
+                    });
+        }
+    }
+
+    @Test
     void aDependencyWhoseStopFailsHalfwayIsStarted() throws Exception {
         createTopic("halfway");
         AtomicBoolean started = new AtomicBoolean();
@@ -308,6 +328,7 @@ class DeliveryEvidenceIT {
         return DeliveryCheck.on(cluster)
                 .keys(2)
                 .itemsPerSecond(10)
+                .missingTimeout(Duration.ZERO)
                 .faultDuration(Duration.ofSeconds(2))
                 .settleTime(Duration.ofSeconds(2));
     }

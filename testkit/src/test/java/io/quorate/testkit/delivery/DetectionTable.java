@@ -152,6 +152,8 @@ final class DetectionTable {
         if (checks.size() > 1) {
             // Two cores do not carry several applications at the default rate.
             checks.forEach(check -> check.keys(3).itemsPerSecond(6));
+            // Every batch loses items, and no application retries later than the settle time.
+            checks.forEach(check -> check.missingTimeout(Duration.ZERO));
         }
         long start = System.nanoTime();
         List<DeliveryReport> reports;

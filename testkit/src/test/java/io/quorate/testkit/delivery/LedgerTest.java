@@ -68,6 +68,7 @@ class LedgerTest {
 
     @Test
     void aFailureNamesTheItemsTheFaultAndTheCause() {
+        evidence.waited = Duration.ofSeconds(90);
         deliver(accept(0), accept(1));
         int inFlight = accept(0);
         fault(DeliveryFault.KILL_LEADER, "killed broker 2, the leader of orders-0");
@@ -95,6 +96,17 @@ class LedgerTest {
                 .hasMessageContaining("found 3 s for key-0 during KILL_LEADER");
         assertThatThrownBy(report::assertExactlyOnce)
                 .satisfies(error -> Golden.assertGolden("delivery-failure", String.valueOf(error.getMessage())));
+    }
+
+    @Test
+    void onlyAnAcceptedItemIsWaitedFor() {
+        put(0, Outcome.UNKNOWN);
+        int late = accept(0);
+        deliver(accept(0));
+        assertThat(ledger.hasMissing()).isTrue();
+
+        deliver(late);
+        assertThat(ledger.hasMissing()).isFalse();
     }
 
     @Test

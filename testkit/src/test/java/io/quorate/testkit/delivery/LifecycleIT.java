@@ -47,7 +47,9 @@ class LifecycleIT {
     @Test
     void aCommitAtShutdownLosesItemsAndNoSecondInstanceStartsUnlessItIsAllowed() throws Exception {
         List<DeliveryReport> reports = run(
-                check(Lifecycles.CommitAtShutdown.class, "term-bug").faults(DeliveryFault.REDEPLOY_APPLICATION),
+                check(Lifecycles.CommitAtShutdown.class, "term-bug")
+                        .missingTimeout(Duration.ZERO)
+                        .faults(DeliveryFault.REDEPLOY_APPLICATION),
                 check(Lifecycles.CommitAtShutdown.class, "term-twin"));
 
         assertThatThrownBy(reports.get(0)::assertAtLeastOnce).hasMessageContaining("lost during REDEPLOY_APPLICATION");
@@ -63,6 +65,7 @@ class LifecycleIT {
     void aQueueThatIsClearedInARebalanceLosesItems() throws Exception {
         List<DeliveryReport> reports = run(
                 check(Lifecycles.ClearOnRevocation.class, "revoked-bug")
+                        .missingTimeout(Duration.ZERO)
                         .allowSecondInstance()
                         .faults(DeliveryFault.REDEPLOY_APPLICATION),
                 check(Lifecycles.ClearOnRevocation.class, "revoked-twin").allowSecondInstance());
@@ -70,6 +73,38 @@ class LifecycleIT {
         assertThatThrownBy(reports.get(0)::assertAtLeastOnce).hasMessageContaining("lost during REDEPLOY_APPLICATION");
         assertThat(reports.get(1).assertAtLeastOnce().assertOrderedByKey().describe())
                 .contains("a second instance took partitions");
+    }
+
+    @Test
+    void anInstanceThatStopsForGoodInARebalanceFails() throws Exception {
+        assertThatThrownBy(check(Lifecycles.PauseOnRevocation.class, "paused-bug")
+                        .allowSecondInstance()
+                        .faults(DeliveryFault.REDEPLOY_APPLICATION)
+                        .timeout(Duration.ofSeconds(30))::run)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("stalled in the rebalance", "raise timeout", "log is kept in");
+    }
+
+    @Test
+    void aSlowRebalanceOrAStandbyInstanceIsNoFailure() throws Exception {
+        List<DeliveryReport> reports = run(
+                check(Lifecycles.PauseOnRevocation.class, "paused-twin")
+                        .allowSecondInstance()
+                        .faults(DeliveryFault.REDEPLOY_APPLICATION),
+                check(Lifecycles.Standby.class, "standby-twin").allowSecondInstance());
+
+        assertThat(reports)
+                .allSatisfy(report -> assertThat(report.assertAtLeastOnce().describe())
+                        .contains("a second instance took partitions"));
+    }
+
+    @Test
+    void anItemThatWaitsForItsRetryIsNotLost() throws Exception {
+        DeliveryReport report = check(Lifecycles.LateRetry.class, "retry-twin")
+                .faults(DeliveryFault.FAILED_SENDS)
+                .run();
+
+        assertThat(report.assertAtLeastOnce().reordered()).isNotEmpty();
     }
 
     @Test
@@ -117,7 +152,9 @@ class LifecycleIT {
     @Test
     void aCommitWhileSendsHangLosesItems() throws Exception {
         List<DeliveryReport> reports = run(
-                check(Lifecycles.CommitWithoutFlush.class, "hang-bug").faults(DeliveryFault.CRASH_WHILE_SENDS_HANG),
+                check(Lifecycles.CommitWithoutFlush.class, "hang-bug")
+                        .missingTimeout(Duration.ZERO)
+                        .faults(DeliveryFault.CRASH_WHILE_SENDS_HANG),
                 check(Lifecycles.CommitWithoutFlush.class, "hang-twin"));
 
         assertThatThrownBy(reports.get(0)::assertAtLeastOnce)
@@ -128,12 +165,17 @@ class LifecycleIT {
     @Test
     void aLossAfterARejectedSendIsNotBlamedOnOneCause() throws Exception {
         DeliveryReport report = check(Lifecycles.MarkBeforeSend.class, "marked-bug")
+                .missingTimeout(Duration.ZERO)
                 .faults(DeliveryFault.FAILED_SENDS)
                 .run();
 
         assertThatThrownBy(report::assertAtLeastOnce)
                 .hasMessageContainingAll("Seen: the brokers rejected sends", "marked as done before it is sent")
-                .hasMessageNotContaining("Likely cause");
+                .hasMessageNotContaining("Likely cause")
+                .satisfies(error -> assertThat(ApplicationLogTest.named(error.getMessage()))
+                        .hasParent(cluster.directory())
+                        .content()
+                        .contains("MarkBeforeSend.main"));
     }
 
     @Test

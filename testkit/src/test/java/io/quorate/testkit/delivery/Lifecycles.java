@@ -17,8 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -34,6 +37,14 @@ import org.apache.kafka.common.TopicPartition;
 /** Applications that differ in how they start, stop and give up. The third argument is a file or an address. */
 @SuppressWarnings("FutureReturnValueIgnored") // the bugs
 final class Lifecycles {
+    private static final Map<String, Object> COOPERATIVE = Map.of(
+            "enable.auto.commit",
+            false,
+            "heartbeat.interval.ms",
+            1_000,
+            "partition.assignment.strategy",
+            CooperativeStickyAssignor.class.getName());
+
     private Lifecycles() {}
 
     /** Leaves its batch on SIGTERM, and commits the consumer's position. The twin finishes the batch. Both lock a file. */
@@ -79,13 +90,7 @@ final class Lifecycles {
         public static void main(String[] args) {
             Shop shop = Shop.of(args);
             Producer<String, String> producer = shop.producer(Map.of());
-            Consumer<String, String> consumer = shop.consumer(Map.of(
-                    "enable.auto.commit",
-                    false,
-                    "heartbeat.interval.ms",
-                    1_000,
-                    "partition.assignment.strategy",
-                    CooperativeStickyAssignor.class.getName()));
+            Consumer<String, String> consumer = shop.consumer(COOPERATIVE);
             List<ConsumerRecord<String, String>> queue = new ArrayList<>();
             consumer.subscribe(List.of(shop.input()), new ConsumerRebalanceListener() {
                 @Override
@@ -113,6 +118,100 @@ final class Lifecycles {
 
         private static TopicPartition partition(ConsumerRecord<?, ?> order) {
             return new TopicPartition(order.topic(), order.partition());
+        }
+    }
+
+    /** Pauses for good when some partitions are revoked. The twin resumes after 15 seconds. */
+    public static final class PauseOnRevocation {
+        private PauseOnRevocation() {}
+
+        public static void main(String[] args) {
+            Shop shop = Shop.of(args);
+            Consumer<String, String> consumer = shop.consumer(COOPERATIVE);
+            AtomicLong resumeAt = new AtomicLong();
+            consumer.subscribe(List.of(shop.input()), new ConsumerRebalanceListener() {
+                @Override
+                public void onPartitionsRevoked(Collection<TopicPartition> gone) {
+                    resumeAt.set(shop.corrected() ? System.currentTimeMillis() + 15_000 : Long.MAX_VALUE);
+                }
+
+                @Override
+                public void onPartitionsLost(Collection<TopicPartition> gone) {}
+
+                @Override
+                public void onPartitionsAssigned(Collection<TopicPartition> added) {}
+            });
+            Producer<String, String> producer = shop.producer(Map.of());
+            while (true) {
+                if (System.currentTimeMillis() < resumeAt.get()) {
+                    consumer.pause(consumer.assignment());
+                } else {
+                    consumer.resume(consumer.assignment());
+                }
+                Shop.publish(
+                        producer,
+                        Shop.list(consumer.poll(Shop.POLL)).stream()
+                                .map(shop::event)
+                                .toList());
+                Shop.commit(consumer);
+            }
+        }
+    }
+
+    /** Correct: it joins the group, but works only once it has the lock on its file. */
+    public static final class Standby {
+        private Standby() {}
+
+        public static void main(String[] args) throws Exception {
+            Shop shop = Shop.of(args);
+            Producer<String, String> producer = shop.producer(Map.of());
+            AtomicBoolean active = new AtomicBoolean();
+            try (FileChannel file = FileChannel.open(Path.of(args[2]), StandardOpenOption.APPEND)) {
+                shop.consume(COOPERATIVE, records -> {
+                    if (!active.getAndSet(true)) {
+                        file.lock();
+                    }
+                    Shop.publish(
+                            producer,
+                            Shop.list(records).stream().map(shop::event).toList());
+                });
+            }
+        }
+    }
+
+    /** Repeats a failed send after 20 seconds, and goes on with other orders meanwhile. */
+    public static final class LateRetry {
+        private LateRetry() {}
+
+        public static void main(String[] args) throws Exception {
+            Shop shop = Shop.of(args);
+            Producer<String, String> producer = shop.producer(Map.of());
+            Executor later = CompletableFuture.delayedExecutor(20, TimeUnit.SECONDS);
+            shop.consume(Shop.MANUAL_COMMIT, records -> {
+                for (ConsumerRecord<String, String> order : records) {
+                    producer.send(shop.event(order), (written, failure) -> {
+                        if (failure != null) {
+                            later.execute(() -> Shop.publish(producer, List.of(shop.event(order))));
+                        }
+                    });
+                }
+            });
+        }
+    }
+
+    /** Fails with a stack trace as long as a framework's. */
+    public static final class FailedStart {
+        private FailedStart() {}
+
+        public static void main(String[] args) {
+            start(200);
+        }
+
+        private static void start(int depth) {
+            if (depth > 0) {
+                start(depth - 1);
+            }
+            throw new IllegalStateException("shop.url is not set");
         }
     }
 

@@ -99,6 +99,20 @@ class TestApplicationTest {
         }
     }
 
+    public static final class TopLevel {}
+
+    /** What Kotlin makes of a top-level {@code main} in {@code TopLevel.kt}. */
+    public static final class TopLevelKt {
+        private TopLevelKt() {}
+
+        public static void main(String[] args) {
+            System.out.println("top-level main ready");
+        }
+    }
+
+    /** Other top-level functions must not hide the {@code main} of {@link Echo}. */
+    public static final class EchoKt {}
+
     @AfterEach
     void kill() {
         started.forEach(TestApplication::kill);
@@ -159,6 +173,11 @@ class TestApplicationTest {
         assertThat(application.logTail()).doesNotContain("shutdown hook");
         application.start(cluster());
         assertThat(application.isAlive()).isTrue();
+    }
+
+    @Test
+    void startsATopLevelMainOfKotlin() {
+        assertThat(run(TestApplication.of(TopLevel.class))).contains("top-level main");
     }
 
     @Test
