@@ -29,6 +29,7 @@ import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
+import io.quorate.topic.apply.StartUpPolicy;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -57,13 +58,15 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -389,6 +392,21 @@ class FailureCausesIT {
         }
     }
 
+    /** After the first call, the diagnosis knows of the failure before Kafka's client reports it. */
+    @Test
+    void aFailedLoginIsTheCauseOfLaterCallsAndEndsAWaitingStart() {
+        try (Quorate stranger = Quorate.connect(wrongLogin())) {
+            for (int call = 0; call < 3; call++) {
+                assertStatus(
+                        502,
+                        () -> stranger.groupChanges().delete(List.of("busy")).requireSuccess());
+                assertStatus(502, () -> stranger.topics()
+                        .start(policy("orders", 2, 1), Mode.VALIDATE, StartUpPolicy.waitUpTo(Duration.ofMinutes(1)))
+                        .close());
+            }
+        }
+    }
+
     @Test
     void aMissingConsentHasItsOwnCause() {
         assertStatus(428, () -> root.topicDeletion()
@@ -443,6 +461,8 @@ class FailureCausesIT {
     @Test
     void theSampleMapsKafkasErrors() {
         assertStatus(400, () -> set(root, "orders", "segment.ms", "0"));
+        assertStatus(400, () -> root.topicOperations().create(new NewTopic("none", 0, (short) 1)));
+        assertStatus(404, () -> root.groupChanges().delete(List.of("absent")).requireSuccess());
         assertStatus(403, () -> guest.topicOperations().create("mine"));
         assertStatus(404, () -> root.topicOperations().latestOffsets("absent"));
         assertStatus(409, () -> root.topicOperations().create("orders"));
@@ -536,10 +556,11 @@ class FailureCausesIT {
         if (cause instanceof AuthorizationException) return 403;
         if (cause instanceof AuthenticationException) return 502;
         if (cause instanceof UnknownTopicOrPartitionException) return 404;
+        if (cause instanceof GroupIdNotFoundException) return 404;
         if (cause instanceof TopicExistsException || cause instanceof GroupNotEmptyException) return 409;
         if (cause instanceof OutdatedPlanException) return 412;
         if (cause instanceof ConsentRequiredException) return 428;
-        if (cause instanceof InvalidConfigurationException || cause instanceof InvalidRequestException) return 400;
-        return cause instanceof RetriableException ? 503 : 500;
+        if (cause instanceof RetriableException) return 503;
+        return cause instanceof ApiException && !(cause instanceof UnknownServerException) ? 400 : 500;
     }
 }

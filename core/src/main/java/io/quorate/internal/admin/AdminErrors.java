@@ -135,9 +135,12 @@ public final class AdminErrors {
         return ClientFailures.causes(error).anyMatch(Definite.class::isInstance);
     }
 
-    /** A timeout, because that is what the call would have ended with. */
+    /** What the call would have ended with: a failed login, or else a timeout. */
     static KafkaException definite(DiagnosedGap diagnosis) {
-        return new TimeoutException(diagnosis.addTo("Gave up connecting."), new Definite());
+        String message = Reasons.from(diagnosis.addTo("Gave up connecting."), diagnosis.summary());
+        return Reasons.cause(message) instanceof AuthenticationException login
+                ? login
+                : new TimeoutException(message, new Definite());
     }
 
     private static final class Definite extends Exception {

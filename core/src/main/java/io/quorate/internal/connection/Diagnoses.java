@@ -6,6 +6,7 @@ import io.quorate.internal.DiagnosedGap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.Diagnoser;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.time.Time;
@@ -102,6 +103,6 @@ public final class Diagnoses implements Diagnoser {
     }
 
     private static DiagnosedGap text(ConnectionDiagnosis found) {
-        return new DiagnosedGap(found.summary(), found.remedy());
+        return new DiagnosedGap(Reasons.from(found.summary(), found.describe()), found.remedy());
     }
 }

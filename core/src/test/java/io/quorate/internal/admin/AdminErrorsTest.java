@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.text.Reasons;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -24,6 +25,17 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class AdminErrorsTest {
+    @Test
+    void aDiagnosedLoginFailureIsNoTimeout() {
+        assertThat(AdminErrors.definite(
+                        new DiagnosedGap(Reasons.typed("No login.", SaslAuthenticationException::new), "Correct it.")))
+                .isInstanceOf(SaslAuthenticationException.class)
+                .hasMessageContaining("Correct it.");
+        assertThat(AdminErrors.definite(new DiagnosedGap("No TLS.", "Correct it.")))
+                .isInstanceOf(TimeoutException.class)
+                .matches(AdminErrors::isDefinite);
+    }
+
     @Test
     void aGroupChangeBlamesReplicasOnlyIfItMayHaveReachedItsCoordinator() {
         DiagnosedGap diagnosis = new DiagnosedGap("It does not work.", "Correct it.");
