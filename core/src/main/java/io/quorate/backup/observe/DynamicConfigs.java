@@ -62,7 +62,7 @@ final class DynamicConfigs {
         Observed<Set<String>> named = groupNames.get();
         Set<String> all = new TreeSet<>(listed);
         named.value().ifPresent(all::addAll);
-        // A release that cannot list them may have configs of groups all the same (3.8 to 4.0).
+        // A release that cannot list them may have configs of groups all the same (4.0).
         if (all.isEmpty() && named.value().isEmpty()) {
             return () -> Observed.unavailable(named.gaps().get(0));
         }

@@ -80,6 +80,7 @@ public final class ConfigCalls {
             Function<K, ConfigResource> resource,
             BiFunction<K, Config, T> convert,
             Supplier<DescribeConfigsOptions> options) {
+        Map<ConfigSupport, Optional<KafkaException>> obstacles = new HashMap<>();
         return calls.read(
                 keys,
                 new Call<K, T>("DescribeConfigs", (batch, timeoutMs) -> {
@@ -90,6 +91,10 @@ public final class ConfigCalls {
                             return key -> requireNonNull(futures.get(resource.apply(key)))
                                     .thenApply(config -> convert.apply(key, config));
                         })
+                        .guardedBy(batch -> key -> Optional.ofNullable(ConfigSupport.BY_TYPE.get(
+                                        resource.apply(key).type().name()))
+                                .flatMap(type ->
+                                        obstacles.computeIfAbsent(type, any -> type.obstacle(calls.withoutRetries()))))
                         .translating((key, error) -> AdminErrors.ofDescribeConfigs(resource.apply(key), error))
                         .needs(key -> acl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
     }
