@@ -31,6 +31,7 @@ import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityEvent.Position;
 import io.quorate.reassignment.progress.DurabilityListener;
 import io.quorate.reassignment.progress.MoveState;
+import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentListener;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.reassignment.progress.StepProgress;
@@ -67,6 +68,7 @@ final class DurabilityRun {
     /** Checked once, after the last step. */
     private Optional<TopicVisibility> visibility = Optional.empty();
 
+    private Optional<Position> current = Optional.empty();
     private volatile @Nullable DurabilityEvent lastEvent;
     private volatile Optional<RunReporter> moving = Optional.empty();
 
@@ -169,6 +171,8 @@ final class DurabilityRun {
 
     /** Returns false if the run was asked to stop. */
     private boolean run(List<Position> together) {
+        current = Optional.of(together.get(0));
+        control.reportStallsTo(this::waiting);
         awaitWindowAndClaim(together.get(0));
         if (control.requested() != null) {
             return false;
@@ -238,7 +242,12 @@ final class DurabilityRun {
                     .ifPresent(
                             moves -> refuseUnfinished(step, move(moves, new StepMeter(together, moves, this::tell))));
         } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
-            replicas.reorder(leaders).ifPresent(moves -> move(moves, event -> {}));
+            replicas.reorder(leaders)
+                    .ifPresent(moves -> move(moves, event -> {
+                        if (event instanceof ReassignmentEvent.Holding holding) {
+                            waiting(holding.reasons());
+                        }
+                    }));
             awaitWindow(first);
             if (control.requested() == null) {
                 var receivers =
@@ -267,8 +276,9 @@ final class DurabilityRun {
         ReassignmentRun run = executor.prepareStep(moves, control, meter);
         moving = Optional.of(run.context().reporter());
         ReassignmentResult result = run.run();
+        control.reportStallsTo(this::waiting);
         // A run that continues restores these at its end. One that ends here must name them.
-        if (!result.pendingCleanup().isEmpty()
+        if (result.hasOwnCleanup()
                 && (result.outcome() != ReassignmentResult.Outcome.COMPLETED || control.requested() != null)) {
             throw new OperationHaltedException(
                     "moving replicas",
@@ -301,7 +311,13 @@ final class DurabilityRun {
     /** What was done a moment ago may not be known to every broker yet, so a completed run looks more than once. */
     private Optional<ClusterState> readBack(Outcome outcome) {
         int looks = outcome == Outcome.COMPLETED ? MOST_LOOKS : 1;
-        return control.retry(looks, this::observe, seen -> seen.isPresent() && isFinal(seen.get()));
+        return control.retry(
+                "checking the result",
+                looks,
+                this::observe,
+                seen -> seen.filter(this::isFinal).isPresent()
+                        ? List.of()
+                        : List.of(seen.isPresent() ? "the policy is not met yet" : "the cluster cannot be read"));
     }
 
     /** Topics that need more replicas and that the plan did not know. No wait makes the policy hold for them. */
@@ -351,6 +367,11 @@ final class DurabilityRun {
             // The result says that nothing was read back; isSuccess() is false then.
             return Optional.empty();
         }
+    }
+
+    private void waiting(List<String> reasons) {
+        current.filter(step -> !reasons.isEmpty())
+                .ifPresent(step -> tell(new DurabilityEvent.StepWaiting(step, reasons)));
     }
 
     private void tell(DurabilityEvent event) {

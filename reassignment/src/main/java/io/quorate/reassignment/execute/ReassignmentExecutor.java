@@ -373,7 +373,9 @@ public final class ReassignmentExecutor {
     }
 
     RunControl control() {
-        return new RunControl(leftovers.time(), stallTimeout, pollInterval, rates.window());
+        RunControl control = new RunControl(leftovers.time(), stallTimeout, pollInterval, rates.window());
+        control.stallWarningAfter(limits.stalledAfter());
+        return control;
     }
 
     ReassignmentListener listener() {
@@ -535,7 +537,8 @@ public final class ReassignmentExecutor {
         /**
          * Sets how long a copy may fail to reduce its lag before listeners get {@code Stalled}. If it falls behind its producers,
          * {@code Holding} also says so, after 15 s at the earliest and then every minute. It names the throttle that the copy needs
-         * beside the other copies of its brokers, unless the one in force is high enough. If not set, 1 minute.
+         * beside the other copies of its brokers, unless the one in force is high enough. After the same time, {@code Holding}
+         * explains any other wait without progress, such as stalled copies between log dirs. If not set, 1 minute.
          *
          * @param time positive
          * @return this builder

@@ -80,7 +80,7 @@ public record ReassignmentResult(
     public ReassignmentResult {
         unfinished = List.copyOf(unfinished);
         facts = List.copyOf(facts);
-        owed = List.copyOf(owed);
+        owed = owed instanceof PendingCleanup ? owed : List.copyOf(owed);
         timeline = List.copyOf(timeline);
     }
 
@@ -94,13 +94,18 @@ public record ReassignmentResult(
     }
 
     /**
-     * Returns whether the run reached its goal and cleaned up.
+     * Returns whether the run reached its goal and cleaned up. {@link #pendingCleanup()} may still list what an earlier run left on
+     * an offline broker: that does not fail the removal of the broker, or every later run.
      *
-     * @return {@code true} if it completed and no cleanup is pending
+     * @return {@code true} if it completed and no cleanup of its own is pending
      */
     @Override
     public boolean isSuccess() {
-        return outcome == Outcome.COMPLETED && owed.isEmpty();
+        return outcome == Outcome.COMPLETED && !hasOwnCleanup();
+    }
+
+    boolean hasOwnCleanup() {
+        return !(owed instanceof PendingCleanup all ? all.own : owed).isEmpty();
     }
 
     /**

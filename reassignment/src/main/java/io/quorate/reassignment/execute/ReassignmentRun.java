@@ -145,9 +145,15 @@ final class ReassignmentRun {
         Ending end = new Ending(Outcome.FAILED, List.of(), Optional.empty());
         ReassignmentProgress progress;
         Duration took;
-        try (JournalSession journal = context.journal()) {
-            end = end();
-            Leftovers.forgetIfSettled(journal);
+        context.control().reportStallsTo(context.reporter()::stalled);
+        try {
+            try (JournalSession journal = context.journal()) {
+                end = end();
+                Leftovers.forgetIfSettled(journal);
+            }
+            if (end.outcome() != Outcome.DETACHED && end.outcome() != Outcome.FAILED && takeover.retryCleanup()) {
+                context.throttle().recheckKeptRates();
+            }
         } finally {
             context.throttle().releaseClaim();
             // Whatever is thrown, nobody who polls the progress or listens is left waiting.
@@ -159,6 +165,7 @@ final class ReassignmentRun {
                             table);
             context.reporter().tell(new ReassignmentEvent.Ended(end.outcome().name(), took));
         }
+        facts.addAll(context.throttle().keptRates());
         logDirs.summary().ifPresent(facts::add);
         facts.addAll(context.reporter().warnings());
         LOGGER.info("Reassignment ended (clusterId: {}, outcome: {})", clusterId, end.outcome());
@@ -167,7 +174,7 @@ final class ReassignmentRun {
                 progress,
                 unfinished(),
                 facts,
-                end.owed(),
+                new PendingCleanup(end.owed(), takeover.pending()),
                 end.failure(),
                 context.reporter().timeline(),
                 took);
@@ -228,6 +235,10 @@ final class ReassignmentRun {
         ReassignmentRequests.journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, table.adopted());
         context.reporter().tell(new ReassignmentEvent.Started(table.size(), resumed));
         context.reporter().holding(takeover.facts());
+        context.reporter()
+                .holding(takeover.pending().stream()
+                        .map(item -> "cleanup of an earlier run is pending: " + item)
+                        .toList());
         context.reporter().holding(List.of());
         if (resumed && before.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
             return goBack();
@@ -429,7 +440,6 @@ final class ReassignmentRun {
         if (outcome != Outcome.DETACHED) {
             context.throttle().checkWatched();
         }
-        facts.addAll(context.throttle().keptRates());
         return pending;
     }
 

@@ -2,12 +2,14 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.Route;
+import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.journal.JournalRecord;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -41,6 +44,8 @@ final class Takeover {
     private final ReassignmentPlan plan;
     private final Set<LogDirMove> logDirCopies = new HashSet<>();
     private final List<String> facts = new ArrayList<>();
+    private final List<String> earlier = new ArrayList<>();
+    private List<String> pending = List.of();
     /** Partitions of which an earlier run may have finished a step. */
     private final Set<TopicPartition> moved = new HashSet<>();
 
@@ -84,7 +89,7 @@ final class Takeover {
 
     /** A run with neither a rate nor a window is not throttled, and neither are the copies that it adopts. */
     void run(RunControl control, Optional<DataRate> rate) {
-        List<String> earlier = new ArrayList<>(leftovers.journal().unfinished(clusterId));
+        earlier.addAll(leftovers.journal().unfinished(clusterId));
         earlier.remove(planId);
         if (earlier.isEmpty()) {
             return;
@@ -108,7 +113,26 @@ final class Takeover {
                 inherit(other, inheritance);
             }
         }
-        leftovers.settle(clusterId, new Leftovers.Successor(planId, table, plan.logDirMoves()), facts::add);
+        pending = leftovers.settle(clusterId, new Leftovers.Successor(planId, table, plan.logDirMoves()), facts::add);
+    }
+
+    /** The cleanup that stays in the journals of earlier runs. */
+    List<String> pending() {
+        return pending.stream().distinct().toList();
+    }
+
+    /** A broker may have returned during the run. Returns whether that has changed what is pending. */
+    boolean retryCleanup() {
+        List<String> before = pending;
+        try {
+            if (!pending.isEmpty()) {
+                pending = leftovers.restoreAfterEndedRuns(
+                        leftovers.gateway().observe(Set.of(), name -> false), earlier::contains);
+            }
+        } catch (KafkaException | KafkaOperationException | HaltException e) {
+            // The result reports it as still pending.
+        }
+        return !pending.equals(before);
     }
 
     private void noteMoved(JournalSession session, Ongoing ongoing) {

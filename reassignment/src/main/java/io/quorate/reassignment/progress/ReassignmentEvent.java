@@ -86,7 +86,7 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * Something keeps moves from being started, or a copy falls behind. Told when it changes, and every minute for such a copy.
+     * Something keeps moves from being started, the run makes no progress, or a copy falls behind. Told when it changes, and every minute for such a copy.
      *
      * @param reasons a sentence for each; empty when nothing does any more
      */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -28,14 +29,15 @@ final class LeaseReport {
         events.add(event);
     }
 
-    ThrottleStatus status() {
+    /** An offline broker that is no longer needed has not recovered. */
+    ThrottleStatus status(Predicate<ConfigResource> isOffline) {
         missing.forEach((resource, why) -> {
             if (!before.containsKey(resource)) {
                 events.add(new ThrottleEvent.Failed(resource, why));
             }
         });
         before.keySet().stream()
-                .filter(resource -> !missing.containsKey(resource))
+                .filter(resource -> !missing.containsKey(resource) && !isOffline.test(resource))
                 .forEach(resource -> events.add(new ThrottleEvent.Recovered(resource)));
         ThrottleStatus status = new ThrottleStatus(missing, events);
         before = missing;

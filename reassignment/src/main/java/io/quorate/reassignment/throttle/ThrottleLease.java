@@ -144,7 +144,7 @@ public final class ThrottleLease {
         reading.found().forEach((resource, current) -> hold(resource, current, change));
         unread(reading, listed.keySet());
         report.missing(change.apply());
-        return report.status();
+        return report.status(this::isOffline);
     }
 
     private void hold(ConfigResource resource, Map<String, String> current, LeaseChange change) {
@@ -176,10 +176,14 @@ public final class ThrottleLease {
         });
     }
 
+    private boolean isOffline(ConfigResource resource) {
+        return resource.type() == ConfigResource.Type.BROKER && !online.contains(Integer.valueOf(resource.name()));
+    }
+
     private List<ConfigResource> reachable(Collection<ConfigResource> resources) {
         List<ConfigResource> reachable = new ArrayList<>();
         for (ConfigResource resource : resources) {
-            if (resource.type() == ConfigResource.Type.BROKER && !online.contains(Integer.valueOf(resource.name()))) {
+            if (isOffline(resource)) {
                 report.missing(resource, LostBroker.OFFLINE);
             } else {
                 reachable.add(resource);
@@ -267,7 +271,7 @@ public final class ThrottleLease {
                 .forEach(config -> report.happened(
                         new ThrottleEvent.LeftToOthers(config.resource(), config.key(), config.others())));
         LeaseChange.restored(journal, restored);
-        return report.status();
+        return report.status(this::isOffline);
     }
 
     @CanIgnoreReturnValue

@@ -142,6 +142,21 @@ class InterruptedRunsIT extends LiveReassignments {
     }
 
     @Test
+    void theRemovalOfADeadBrokerNamesTheThrottleOfAnEarlierRun() throws Exception {
+        fill(1, 4);
+        detachAndStopBroker4(plan(ReassignmentGoal.moveTopics(Set.of(topic), 1, 3)));
+
+        ReassignmentResult result = run(tool().throttle(FAST), plan(ReassignmentGoal.decommission(4)));
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(result.pendingCleanup()).singleElement().asString().contains("the throttle of broker 4");
+        assertThat(events)
+                .map(ReassignmentEvent::describe)
+                .anyMatch(text -> text.contains("pending: the throttle of broker 4"))
+                .noneMatch(text -> text.contains("expected value"));
+    }
+
+    @Test
     void aReplacedPlanIsNotResumed() throws Exception {
         fill(1, 3);
         detachAndStopBroker4(plan(ReassignmentGoal.moveTopics(Set.of(topic), 1, 4)));

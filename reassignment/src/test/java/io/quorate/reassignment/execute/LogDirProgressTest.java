@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 1 copies two replicas of 300 MB to another log dir, one after the other, while each gets 1.5 MB/s. */
 class LogDirProgressTest {
@@ -31,6 +33,48 @@ class LogDirProgressTest {
     private final long began = rig.time.nanos();
     private long copiedAt = began;
     private Runnable afterTenMinutes = () -> {};
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, INFLOW})
+    void aCopyThatIsNeverPromotedIsReportedOnceAndEndsTheRun(long inflow) {
+        ReassignmentResult result = run(DataRate.ofMegabytesPerSecond(10), () -> {
+            long size = 1_000 + seconds() * inflow;
+            cluster.partitions.values().forEach(partition -> partition.copied.put(1, size));
+            cluster.logDirs.futures.replaceAll((move, bytes) -> move.partition() == 0 ? size : 0);
+            assertThat(seconds()).isLessThan(600);
+        });
+
+        assertThat(holding()).filteredOn(text -> !text.contains("KAFKA-19458")).singleElement().asString().contains("on broker 1 are stalled", "restart broker 1");
+        assertThat(result.describe()).contains("INCOMPLETE", "on broker 1 are stalled");
+        assertThat(cluster.logDirs.futures).isEmpty();
+    }
+
+    @Test
+    void theBurstsOfAThrottledCopyAreNoStall() {
+        rig.with(builder -> builder.stallWarningAfter(Duration.ofSeconds(1)));
+        cluster.partitions.values().forEach(partition -> partition.copied.put(1, 300_000_000L));
+
+        ReassignmentResult result = run(DataRate.ofMegabytesPerSecond(1), () -> {
+            cluster.logDirs.futures.replaceAll((move, bytes) -> move.partition() == 0 ? seconds() / 12 : 0);
+            if (seconds() > 600) {
+                rig.detach();
+            }
+        });
+
+        assertThat(result.outcome()).isEqualTo(Outcome.DETACHED);
+        assertThat(holding()).isEmpty();
+    }
+
+    @Test
+    void aRunThatCannotReadTheClusterSaysSoOnceAndContinues() {
+        cluster.under(
+                () -> seconds() > 10 && seconds() < 120 ? CallFault.before(CallFault.timeout()) : CallFault.none());
+
+        assertThat(run(DataRate.ofMegabytesPerSecond(10)).isSuccess()).isTrue();
+
+        assertThat(holding()).hasSize(2).first().asString().startsWith("no progress for 60 s");
+        assertThat(rig.events).contains(new ReassignmentEvent.Holding(List.of()));
+    }
 
     @Test
     void aCopyThatFallsBehindIsReportedWithARateThatFinishesItAndHasNoEstimatedEnd() {
@@ -76,10 +120,18 @@ class LogDirProgressTest {
         assertThat(cluster.logDirs.futures).isEmpty();
     }
 
+    private long seconds() {
+        return Duration.ofNanos(rig.time.nanos() - began).toSeconds();
+    }
+
     private ReassignmentResult run(DataRate throttle) {
+        return run(throttle, this::copy);
+    }
+
+    private ReassignmentResult run(DataRate throttle, Runnable copier) {
         rig.throttle = Optional.of(throttle);
         cluster.logDirs.moves().add(new LogDirMove("ledger", 0, 1, "/other"));
-        cluster.logDirs.copyWith(this::copy);
+        cluster.logDirs.copyWith(copier);
         var goal = new ReassignmentGoal.ExplicitTarget(IntStream.range(0, 2)
                 .mapToObj(number -> new TargetReplicas("hot", number, List.of(1, 2), List.of("/other", "any")))
                 .toList());

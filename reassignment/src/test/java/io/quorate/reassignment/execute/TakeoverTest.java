@@ -37,6 +37,33 @@ class TakeoverTest {
             .topic("orders", 1, List.of(List.of(1, 2)))
             .topic("ledger", 1, List.of(List.of(1, 2)));
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsAnEarlierThrottleOnADeadBrokerUntilItReturns(boolean returns) {
+        kill(rig, ReassignmentGoal.decommission(1));
+        cluster.kill(1);
+        rig.events.clear();
+        rig.atFirstFlight(() -> {
+            cluster.copying(40);
+            if (returns) {
+                cluster.start(1);
+            }
+        });
+
+        ReassignmentResult result = rig.run(cluster, Plans.observed(cluster, ReassignmentGoal.decommission(1)));
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(rig.events).anyMatch(event -> event.describe().contains("pending: the throttle of broker 1"));
+        if (returns) {
+            assertThat(result.pendingCleanup()).isEmpty();
+            assertThat(result.describe()).doesNotContain("broker 1 keeps");
+            assertThat(cluster.throttles.set()).isEmpty();
+        } else {
+            assertThat(result.describe()).contains("Cleanup pending: the throttle of broker 1");
+            assertThat(rig.events).noneMatch(event -> event.describe().contains("expected value"));
+        }
+    }
+
     @Test
     void namesTheCopiesThatItCancels() {
         kill(rig, MOVE);

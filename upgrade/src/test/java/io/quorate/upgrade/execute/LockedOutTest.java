@@ -9,6 +9,8 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +20,7 @@ class LockedOutTest {
     private SimulatedCluster.Weather weather = SimulatedCluster.Weather.CALM;
     private final SimulatedCluster cluster = Simulation.combined(now -> weather.blow(now));
     private final Simulation simulation = Simulation.of(cluster);
+    private final List<String> told = new ArrayList<>();
     private final UpgradePlan plan = simulation.restart("ssl.client.auth", SimulatedLifecycle.LOCKED);
 
     @Test
@@ -40,8 +43,12 @@ class LockedOutTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void isNotRevertedBesideADeadNodeButRolledBackLater(boolean isReadable) {
-        RollingUpgradeCoordinator coordinator =
-                isReadable ? simulation.coordinator().build() : throughTheLockedBroker();
+        RollingUpgradeCoordinator coordinator = isReadable
+                ? simulation
+                        .coordinator()
+                        .listener(event -> told.add(event.describe()))
+                        .build()
+                : throughTheLockedBroker();
         weather = now -> now.nodes.values().stream()
                 .filter(node -> node.refusesLogins() && node.isCaughtUp(now.nanos()))
                 .forEach(locked -> now.node(locked.nodeId % 3 + 1).running = false);
@@ -49,6 +56,7 @@ class LockedOutTest {
         UpgradeResult result = coordinator.start(plan).await(Duration.ofMinutes(1));
 
         assertThat(result.describe()).contains("BLOCKED", "a stop is not safe");
+        assertThat(told).anyMatch(text -> text.startsWith("waiting for: a safe stop of node"));
         assertThat(cluster.nodes.values())
                 .filteredOn(SimulatedNode::refusesLogins)
                 .hasSize(1);
@@ -113,6 +121,7 @@ class LockedOutTest {
                 });
         return RollingUpgradeCoordinator.builder(gateway, simulation.lifecycle(), simulation.journal())
                 .time(cluster)
+                .listener(event -> told.add(event.describe()))
                 .runner(tasks -> tasks.forEach(Runnable::run))
                 .build();
     }

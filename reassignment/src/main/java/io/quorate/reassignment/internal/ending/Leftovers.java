@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
@@ -96,15 +97,23 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     /** Restores what runs that have ended still owe, such as the throttle of a broker that was offline then. Moves nothing. */
     public void restoreAfterEndedRuns(ClusterState state) {
-        for (String planId : journal.unfinished(state.clusterId())) {
+        restoreAfterEndedRuns(state, planId -> true).forEach(owed -> LOGGER.warn("Cleanup pending: {}", owed));
+    }
+
+    /** The same for some plans. Returns what is still pending. */
+    public List<String> restoreAfterEndedRuns(ClusterState state, Predicate<String> plans) {
+        List<String> pending = new ArrayList<>();
+        for (String planId :
+                journal.unfinished(state.clusterId()).stream().filter(plans).toList()) {
             try (JournalSession session = journal.open(state.clusterId(), planId)) {
                 JournalState run = JournalState.of(session);
                 if (run.outcome().isPresent() || run.isIncomplete()) {
-                    restore(session, state, LOGGER::warn).forEach(owed -> LOGGER.warn("Cleanup pending: {}", owed));
+                    pending.addAll(restore(session, state, LOGGER::warn));
                     forgetIfSettled(session);
                 }
             }
         }
+        return pending;
     }
 
     private static void tell(Map<TopicPartition, Fate> fates, Consumer<String> facts) {

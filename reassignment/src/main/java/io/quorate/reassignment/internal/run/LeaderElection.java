@@ -29,9 +29,10 @@ public record LeaderElection(
     /** Elects until none is missing. Returns a sentence for each that still is. */
     public List<String> run(Set<TopicPartition> partitions) {
         return control.retry(
+                "electing leaders",
                 MOST_LOOKS + partitions.size() / PreferredLeaders.MOST_AT_ONCE,
                 () -> look(partitions),
-                missing -> missing.isEmpty() || control.requested() == Stop.DETACH);
+                missing -> control.requested() == Stop.DETACH ? List.of() : missing);
     }
 
     private List<String> look(Set<TopicPartition> partitions) {

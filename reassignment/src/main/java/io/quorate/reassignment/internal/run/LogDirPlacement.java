@@ -41,6 +41,7 @@ public final class LogDirPlacement {
     private final LogDirCancellation cancellation;
     private final LogDirAdmission admission;
     private final LogDirMeter meter = new LogDirMeter();
+    private final LogDirStalls stalls = new LogDirStalls();
     private final CatchUpAdvice advice = new CatchUpAdvice();
     private final Map<LogDirMove, String> refused = new HashMap<>();
 
@@ -175,8 +176,11 @@ public final class LogDirPlacement {
                 .forEach(move -> (futures.containsKey(move) ? inFlight : idle).add(move));
         LogDirAdmission.Decision decided = admission.poll(state, pending, futures);
         refused.putAll(decided.abandoned());
-        List<String> noSpace = decided.reasons().stream().limit(3).toList();
-        List<String> holding = new ArrayList<>(noSpace);
+        stalls.poll(state.logDirs().orElse(Map.of()), futures, context.nanos());
+        List<String> obstacles =
+                new ArrayList<>(decided.reasons().stream().limit(3).toList());
+        obstacles.addAll(stalls.describe(pending, context.control().stallWarningAfter(), context.nanos()));
+        List<String> holding = new ArrayList<>(obstacles);
         List<String> closed = context.control().windowReasons();
         if (!closed.isEmpty()) {
             holding.addAll(closed);
@@ -212,8 +216,8 @@ public final class LogDirPlacement {
                 .ifPresent(text -> holding.add("the log dir copy of " + text));
         context.reporter().holding(holding);
         return new Look(
-                Stream.concat(noSpace.stream(), missing.stream()).toList(),
-                paused || context.claims().waitsForRival() ? RunControl.WAITING : List.of(missing, futures),
+                Stream.concat(obstacles.stream(), missing.stream()).toList(),
+                paused || context.claims().waitsForRival() ? RunControl.WAITING : List.of(missing, stalls.mark()),
                 Optional.empty());
     }
 

@@ -21,8 +21,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #stop} may be called by any thread, the rest by the thread of the run.
  */
 public final class RunControl {
+    /** A throttled copy comes in bursts, which are up to Kafka's quota window of 11 s apart. */
+    static final Duration THROTTLE_PAUSE = Duration.ofSeconds(15);
+
     private static final Duration SHORTEST = Duration.ofMillis(10);
 
     /** A pause is this part of the time since something moved, which bounds how late the end is noticed. */
@@ -88,6 +93,8 @@ public final class RunControl {
     private volatile boolean cancelled;
 
     private final long began;
+    private Duration stallWarningAfter = THROTTLE_PAUSE;
+    private Consumer<List<String>> stalls = reasons -> {};
 
     public RunControl(Time time, Duration stallTimeout, Duration poll) {
         this(time, stallTimeout, poll, Optional.empty());
@@ -114,6 +121,19 @@ public final class RunControl {
     /** Whether a rollback was requested, also if the run was detached afterwards. */
     public boolean wasCancelled() {
         return cancelled;
+    }
+
+    public void stallWarningAfter(Duration after) {
+        stallWarningAfter = after.compareTo(THROTTLE_PAUSE) > 0 ? after : THROTTLE_PAUSE;
+    }
+
+    Duration stallWarningAfter() {
+        return stallWarningAfter;
+    }
+
+    /** The listener hears once what a wait without progress is missing, and an empty list when that is over. */
+    public void reportStallsTo(Consumer<List<String>> listener) {
+        stalls = listener;
     }
 
     public Duration stallTimeout() {
@@ -180,10 +200,14 @@ public final class RunControl {
     /** The same, with its own condition for stopping. */
     public boolean until(String what, Consumer<List<String>> waiting, Supplier<Look> look, BooleanSupplier stopped) {
         Wait wait = new Wait(what, waiting, stopped);
-        return detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> wait.nextPause(), time)
-                .cancelWhen(stopped)
-                .until(what, () -> wait.poll(look), done -> done)
-                .isMet());
+        try {
+            return detachOnInterrupt(() -> Poller.pacedBy((polls, elapsed) -> wait.nextPause(), time)
+                    .cancelWhen(stopped)
+                    .until(what, () -> wait.poll(look), done -> done)
+                    .isMet());
+        } finally {
+            wait.reportStall(List.of());
+        }
     }
 
     /** Tries something a limited number of times, with growing pauses, and returns the last result. */
@@ -200,6 +224,20 @@ public final class RunControl {
                 .until("the next attempt", recorded, isGood)
                 .isMet());
         return Optional.ofNullable(last.get()).orElseThrow(() -> new OperationInterruptedException("the cluster"));
+    }
+
+    /** The same, until nothing is {@code missing}. If that takes long, it is reported as a stall. */
+    public <T> T retry(String what, int tries, Supplier<T> attempt, Function<T, List<String>> missing) {
+        Wait wait = new Wait(what, reasons -> {}, () -> false);
+        try {
+            return retry(tries, attempt, result -> {
+                List<String> left = missing.apply(result);
+                wait.note(new Look(left, left.size(), Optional.empty()));
+                return left.isEmpty();
+            });
+        } finally {
+            wait.reportStall(List.of());
+        }
     }
 
     /** Repeats a step, which must begin with a read, until no transient error ends it. Empty if the run was told to end first. */
@@ -251,6 +289,7 @@ public final class RunControl {
         private long lastExcused = lastMoved;
         private int unanswered;
         private boolean waitedForNews;
+        private boolean stalled;
 
         Wait(String what, Consumer<List<String>> waiting, BooleanSupplier stopped) {
             this.what = what;
@@ -262,14 +301,10 @@ public final class RunControl {
             Look found = attempt(look);
             if (found.missing().isEmpty()) {
                 return true;
-            } else if (found.mark() == WAITING) {
-                lastExcused = time.nanos();
-            } else if (!found.mark().equals(mark)) {
-                mark = found.mark();
-                lastMoved = time.nanos();
-                lastExcused = lastMoved;
-                waiting.accept(found.missing());
-            } else if (time.nanos() - lastExcused > stallTimeout.toNanos()) {
+            }
+            long now = time.nanos();
+            note(found);
+            if (now - lastExcused > stallTimeout.toNanos()) {
                 List<String> reasons = new ArrayList<>(List.of("No progress for " + Text.duration(stallTimeout)));
                 found.missing().stream().limit(10).forEach(reasons::add);
                 throw new HaltException(what, reasons);
@@ -277,6 +312,33 @@ public final class RunControl {
             waitedForNews = found.news().isPresent();
             found.news().ifPresent(this::awaitNews);
             return false;
+        }
+
+        void note(Look found) {
+            long now = time.nanos();
+            if (found.mark() == WAITING) {
+                lastExcused = now;
+            } else if (!found.mark().equals(mark)) {
+                mark = found.mark();
+                lastMoved = now;
+                lastExcused = now;
+                waiting.accept(found.missing());
+            }
+            reportStall(now - lastExcused > stallWarningAfter.toNanos() ? found.missing() : List.of());
+        }
+
+        void reportStall(List<String> missing) {
+            if (stalled == missing.isEmpty()) {
+                stalled = !stalled;
+                String headline = "no progress for " + Text.duration(stallWarningAfter) + " while " + what;
+                stalls.accept(
+                        stalled
+                                ? Stream.concat(
+                                                Stream.of(headline),
+                                                missing.stream().limit(10))
+                                        .toList()
+                                : missing);
+            }
         }
 
         private Look attempt(Supplier<Look> look) {

@@ -10,6 +10,7 @@ import io.quorate.reassignment.progress.ReassignmentListener;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +38,8 @@ public final class RunReporter {
     private final Map<Object, String> warnings = new LinkedHashMap<>();
     private final Map<Integer, Set<String>> cancelledForSpace = new HashMap<>();
     private List<String> holding = List.of();
+    private List<String> stall = List.of();
+    private List<String> told = List.of();
     private int every = 1;
     private int offered;
     private volatile ReassignmentPhase phase = ReassignmentPhase.PREPARING;
@@ -122,9 +126,17 @@ public final class RunReporter {
 
     /** Tells only when it has changed. */
     public void holding(List<String> reasons) {
-        if (!reasons.equals(holding)) {
-            holding = List.copyOf(reasons);
-            tell(new ReassignmentEvent.Holding(holding));
+        holding = List.copyOf(reasons);
+        stalled(stall);
+    }
+
+    /** Adds what a wait without progress is missing, unless the run has already given one of these reasons. */
+    public void stalled(List<String> reasons) {
+        stall = Collections.disjoint(holding, reasons) ? reasons : List.of();
+        List<String> all = Stream.concat(holding.stream(), stall.stream()).toList();
+        if (!all.equals(told)) {
+            told = all;
+            tell(new ReassignmentEvent.Holding(all));
         }
     }
 

@@ -58,6 +58,7 @@ public final class ThrottleKeeper {
     private RunRates recorded;
 
     private final Map<String, String> keptRates = new TreeMap<>();
+    private final Map<ConfigResource, Map<String, String>> keptByBroker = new HashMap<>();
     private final Set<String> keptLists = new TreeSet<>();
     /** Throttle configs that were set before the run, and that no journal knows. */
     private final Map<ConfigResource, Map<String, String>> watched = new HashMap<>();
@@ -209,7 +210,16 @@ public final class ThrottleKeeper {
     private void kept(ConfigResource resource, String key, String value) {
         if (resource.type() == ConfigResource.Type.BROKER) {
             keptRates.put("broker " + resource.name() + " keeps " + key, value);
+            keptByBroker.computeIfAbsent(resource, any -> new HashMap<>()).put(key, value);
         }
+    }
+
+    /** A rate that seemed to be another client's may have been an earlier run's, and be restored by now. */
+    public void recheckKeptRates() {
+        watched.putAll(keptByBroker);
+        keptByBroker.clear();
+        keptRates.clear();
+        checkWatched();
     }
 
     /** Remembers the throttle configs that were found before the run. */

@@ -175,6 +175,8 @@ final class NodeReadiness {
             return new Poll(Optional.of(state), missing(steps, step -> criteria.missing(state, step)));
         } catch (ClusterObservationException e) {
             RunStoppedException.ifDenied(List.of(e.gap()));
+            steps.forEach(step -> context.tracker()
+                    .node(step.nodeId(), NodeStage.REJOINING, e.gap().describe()));
             return new Poll(Optional.empty(), List.of(e.gap().describe()));
         }
     }

@@ -37,7 +37,7 @@ final class RevertCheck {
                 || nodes.stream().allMatch(node -> context.status(node).isStopped())) {
             return Optional.empty();
         }
-        return context.poller()
+        Optional<String> obstacle = context.poller()
                 .until(
                         "a safe stop of failed nodes",
                         this::poll,
@@ -46,6 +46,8 @@ final class RevertCheck {
                                 || context.signals().isAborted())
                 .last()
                 .map(why -> "Could not restore " + Text.named("node", nodes) + ", because a stop is not safe: " + why);
+        waitingFor("");
+        return obstacle;
     }
 
     private Optional<String> poll() {
@@ -60,7 +62,13 @@ final class RevertCheck {
                                     + " will be stopped and restored without a check of the ISRs. Every other node is running.");
             return Optional.empty();
         }
-        return reasons.stream().findFirst().map(GateReason::describe);
+        Optional<String> first = reasons.stream().findFirst().map(GateReason::describe);
+        first.ifPresent(why -> waitingFor("a safe stop of " + Text.named("node", nodes) + ": " + why));
+        return first;
+    }
+
+    private void waitingFor(String what) {
+        context.tracker().control(context.tracker().progress().control(), what);
     }
 
     private boolean areUnreachable() {

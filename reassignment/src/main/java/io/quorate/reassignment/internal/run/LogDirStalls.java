@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.internal.run;
+
+import io.quorate.cluster.LogDir;
+import io.quorate.reassignment.internal.moves.ProgressMeter;
+import io.quorate.reassignment.plan.LogDirMove;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/** Finds brokers whose log dir copies have all stopped. One copy says nothing, because Kafka queues them. Not thread-safe. */
+final class LogDirStalls {
+    private final Map<Integer, Long> advancedAt = new HashMap<>();
+    private final Map<LogDirMove, Long> caughtUpAt = new HashMap<>();
+    private Map<LogDirMove, Long> before = Map.of();
+
+    /** {@code futures} were read after {@code dirs}. A copy that has caught up grows with its producers, which is not progress. */
+    void poll(Map<Integer, List<LogDir>> dirs, Map<LogDirMove, Long> futures, long now) {
+        caughtUpAt.values().removeIf(at -> now - at > RunControl.THROTTLE_PAUSE.toNanos());
+        futures.forEach((copy, bytes) -> {
+            long earlier = before.getOrDefault(copy, -1L);
+            long source = ProgressMeter.size(dirs, copy.broker(), new TopicPartition(copy.topic(), copy.partition()));
+            if (earlier >= 0 && earlier <= source && source <= bytes) {
+                caughtUpAt.put(copy, now);
+            } else if (earlier < 0 || (bytes != earlier && !caughtUpAt.containsKey(copy))) {
+                advancedAt.put(copy.broker(), now);
+            }
+        });
+        before.keySet().stream()
+                .filter(copy -> !futures.containsKey(copy))
+                .forEach(ended -> advancedAt.put(ended.broker(), now));
+        before = Map.copyOf(futures);
+    }
+
+    /** A value that changes whenever a broker makes progress. */
+    Object mark() {
+        return Map.copyOf(advancedAt);
+    }
+
+    /** The restart comes second: at startup, a broker promotes even an incomplete copy if the controller has recorded its log dir. */
+    List<String> describe(List<LogDirMove> own, Duration limit, long now) {
+        return own.stream()
+                .filter(before::containsKey)
+                .map(LogDirMove::broker)
+                .distinct()
+                .filter(broker -> now - advancedAt.getOrDefault(broker, now) >= limit.toNanos())
+                .map(broker -> "the log dir copies on broker " + broker + " are stalled (see its log: on Kafka 3.7.1 to"
+                        + " 3.8.1, a cancelled copy can stop its AssignmentsManager). First cancel the run or let it time"
+                        + " out, then restart broker " + broker + ", and plan again")
+                .toList();
+    }
+}
