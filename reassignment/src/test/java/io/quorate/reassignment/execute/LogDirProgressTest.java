@@ -44,7 +44,11 @@ class LogDirProgressTest {
             assertThat(seconds()).isLessThan(600);
         });
 
-        assertThat(holding()).filteredOn(text -> !text.contains("KAFKA-19458")).singleElement().asString().contains("on broker 1 are stalled", "restart broker 1");
+        assertThat(holding())
+                .filteredOn(text -> !text.contains("KAFKA-19458"))
+                .singleElement()
+                .asString()
+                .contains("on broker 1 are stalled", "restart broker 1");
         assertThat(result.describe()).contains("INCOMPLETE", "on broker 1 are stalled");
         assertThat(cluster.logDirs.futures).isEmpty();
     }

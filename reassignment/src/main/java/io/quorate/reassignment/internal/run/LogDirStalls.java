@@ -48,7 +48,8 @@ final class LogDirStalls {
                 .filter(broker -> now - advancedAt.getOrDefault(broker, now) >= limit.toNanos())
                 .map(broker -> "the log dir copies on broker " + broker + " are stalled (see its log: on Kafka 3.7.1 to"
                         + " 3.8.1, a cancelled copy can stop its AssignmentsManager). First cancel the run or let it time"
-                        + " out, then restart broker " + broker + ", and plan again")
+                        + " out, then restart broker " + broker + ", and plan again. On those releases, a restart"
+                        + " during a copy can lose records")
                 .toList();
     }
 }

@@ -86,7 +86,8 @@ public final class KafkaBugWarnings {
         List<String> names =
                 copies.stream().map(copy -> partition(copy).toString()).sorted().toList();
         return "Restart broker " + broker + " to resume its retention and compaction of " + Text.and(names)
-                + ": before Kafka 4.2, they stay off after a move between log dirs is cancelled (KAFKA-19458).";
+                + ": before Kafka 4.2, they stay off after a move between log dirs is cancelled (KAFKA-19458)."
+                + " On 3.7.1 to 3.8.1, restart it before its next such move, not during one, which can lose records.";
     }
 
     /** Whether the features show Kafka 4.2 or later. Brokers with ZooKeeper report no {@code metadata.version}. */
