@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.walk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.architecture.Await;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.fixture.OldRecords;
 import io.quorate.result.OperationResult;
 import io.quorate.result.Plan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.walk.Operation.Run;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 
 /** A user who carries out one operation. A refusal or failure is noted for the rules; any other exception breaks the walk. */
 final class Attempt<P> {
@@ -22,6 +28,8 @@ final class Attempt<P> {
     Optional<OperationResult> result = Optional.empty();
     /** Whether the start was refused, or never tried. */
     boolean refused = true;
+    /** All that the user was told in plans, results and exceptions. */
+    String told = "";
 
     Attempt(Step step, Tool tool, Operation<P> operation) {
         this.step = step;
@@ -55,7 +63,7 @@ final class Attempt<P> {
             if (ticket.isExecutable() || !e.toString().contains("had problems")) {
                 throw e;
             }
-            step.tell(operation.name + ": " + e);
+            tell(operation.name + ": " + e);
             return Optional.empty();
         }
     }
@@ -73,8 +81,13 @@ final class Attempt<P> {
 
     void await() throws Exception {
         if (run.isPresent()) {
-            result = Optional.of(run.get().await());
-            step.tell(operation.name + ": " + result.get().describe());
+            tool.progress.advanced();
+            result = Optional.of(run.get().await(() -> {
+                Rules.noBrokerDies(step);
+                Rules.aStalledRunSaysWhy(tool.progress);
+            }));
+            tool.progress.reset();
+            tell(operation.name + ": " + result.get().describe());
         }
     }
 
@@ -94,11 +107,36 @@ final class Attempt<P> {
             step.world.settle();
         }
         P again = told(operation.plan.get());
-        if (!operation.nothingToDo.map(empty -> empty.test(again)).orElse(false)) {
+        if (again instanceof Plan refusal && isForRetention(refusal)) {
+            step.tell("correcting the retention");
+            step.world.alterBroker(
+                    ClusterChoice.LATE_BROKER,
+                    OpType.SET,
+                    "log.retention.ms",
+                    String.valueOf(Duration.ofDays(30).toMillis()));
+            Await.until(() -> assertThat(step.world.lateBrokerDeletes(step.world.configs()))
+                    .isFalse());
+            again = told(operation.plan.get());
+        }
+        if (!operation.nothingToDo.orElse(any -> false).test(again)) {
             run = Optional.of(operation.start.apply(again));
             await();
             result.orElseThrow().requireSuccess();
         }
+    }
+
+    /** Whether a plan is refused because the late broker would delete old records. */
+    private boolean isForRetention(Plan refusal) {
+        return step.lateBrokerDeletes && !refusal.isExecutable() && namesRetention(refusal.describe());
+    }
+
+    boolean wasRefusedForRetention() {
+        return step.lateBrokerDeletes && refused && namesRetention(told);
+    }
+
+    private static boolean namesRetention(String text) {
+        return text.contains("Broker " + ClusterChoice.LATE_BROKER + ": with log.retention.")
+                && text.contains("would delete records of topic " + OldRecords.TOPIC);
     }
 
     boolean findsNothingToDo() {
@@ -110,16 +148,21 @@ final class Attempt<P> {
 
     private P told(P planned) {
         if (planned instanceof Plan shown) {
-            step.tell("plan: " + shown.describe());
+            tell("plan: " + shown.describe());
         }
         return planned;
+    }
+
+    private void tell(String text) {
+        told += text + "\n";
+        step.tell(text);
     }
 
     private <T> Optional<T> trying(Supplier<Optional<T>> call) {
         try {
             return call.get();
         } catch (KafkaOperationException e) {
-            step.tell(operation.name + ": " + e);
+            tell(operation.name + ": " + e);
             return Optional.empty();
         }
     }

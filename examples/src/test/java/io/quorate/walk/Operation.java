@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,8 +36,19 @@ final class Operation<P> {
             return new Run(run.completion(), run::abort, run::close);
         }
 
-        OperationResult await() throws Exception {
-            return result.toCompletableFuture().get(4, TimeUnit.MINUTES);
+        /** Checks something while it waits. */
+        OperationResult await(Await.Assertion meanwhile) throws Exception {
+            long start = System.nanoTime();
+            while (true) {
+                try {
+                    return result.toCompletableFuture().get(200, TimeUnit.MILLISECONDS);
+                } catch (TimeoutException e) {
+                    meanwhile.check();
+                    if (System.nanoTime() - start > TimeUnit.MINUTES.toNanos(5)) {
+                        throw new AssertionError("The run has not ended in five minutes", e);
+                    }
+                }
+            }
         }
     }
 
@@ -63,6 +75,12 @@ final class Operation<P> {
     boolean disturbs = true;
     /** Whether it would delete records without consent, so that nothing may change. */
     boolean harmful;
+    /** What the cluster lacks for it, in the words that its refusal must have. */
+    Optional<String> lacking = Optional.empty();
+    /** The event that makes a user want it. */
+    Optional<Events.Event> cause = Optional.empty();
+    /** The goal while that event lasts. */
+    Await.Assertion relief = () -> {};
 
     Operation(String name, Supplier<P> plan, Function<P, Run> start) {
         this.name = name;
@@ -74,5 +92,11 @@ final class Operation<P> {
             ((Plan) again).requireSameAs(ticket);
             return again;
         };
+    }
+
+    void needs(World world, int major, int minor) {
+        if (!world.release.isAtLeast(major, minor)) {
+            lacking = Optional.of("Kafka " + major + "." + minor);
+        }
     }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.architecture.Await;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.plan.RestoreOptions;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Configs;
 import io.quorate.fixture.ClusterInUse;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetTarget;
@@ -21,13 +23,7 @@ import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
-import io.quorate.upgrade.Upgrades;
-import io.quorate.upgrade.execute.UpgradeExecution;
-import io.quorate.upgrade.lifecycle.ConfigChange;
-import io.quorate.upgrade.plan.RestartPolicy;
-import io.quorate.upgrade.plan.SafetyLevel;
-import io.quorate.upgrade.plan.UpgradePlan;
-import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.walk.Events.Event;
 import io.quorate.walk.Operation.Run;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,25 +32,20 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 
 /** What users do, with the calls of the guides. Each goal is read with Kafka's own clients. */
 final class Operations {
     private static final String GROUP = "reports";
-    private static final String SETTING = "queued.max.requests";
 
     private final Step step;
     private final World world;
@@ -68,7 +59,7 @@ final class Operations {
 
     /** An operation whose call blocks until it has ended. */
     Operation<?> anyCall(ClusterInUse inUse) throws Exception {
-        return switch (step.random.nextInt(10)) {
+        return switch (step.random.nextInt(12)) {
             case 0 -> declare();
             case 1 -> changeRetention(Duration.ofMinutes(60L + step.random.nextInt(20_000)), true);
             case 2 -> changeRetention(Duration.ofMillis(1), false);
@@ -78,6 +69,7 @@ final class Operations {
             case 6 -> reset(inUse);
             case 7 -> backUp();
             case 8 -> restore();
+            case 9, 10 -> changeDefault();
             default -> elect();
         };
     }
@@ -120,6 +112,27 @@ final class Operations {
                 .isEqualTo(String.valueOf(retention.toMillis()));
         operation.disturbs = false;
         operation.harmful = !consent;
+        if (consent) {
+            operation.needs(world, 2, 3);
+        }
+        return operation;
+    }
+
+    /** Any dynamic log setting makes some releases forget the retention in their files. */
+    private Operation<?> changeDefault() {
+        int broker = step.any(World.BROKERS);
+        boolean everywhere = step.random.nextBoolean();
+        String key = everywhere ? "log.segment.bytes" : "log.index.interval.bytes";
+        String value = String.valueOf((everywhere ? 500_000_000 : 5000) + step.random.nextInt(1000));
+        ConfigUpdate update = ConfigUpdate.of(everywhere ? Configs.cluster() : Configs.broker(broker))
+                .set(key, value);
+        var operation = new Operation<>(
+                "set " + key + (everywhere ? "" : " on broker " + broker),
+                () -> tool.quorate.configs().plan(update),
+                plan -> Run.of(tool.quorate.configs().apply(plan)));
+        operation.goal = () -> assertThat(world.configs()).containsEntry(broker + " " + key, value);
+        operation.disturbs = !step.restarting.isEmpty(); // it needs the configs of every broker
+        operation.needs(world, 2, 3);
         return operation;
     }
 
@@ -149,6 +162,7 @@ final class Operations {
         operation.fromTicket = ticket -> tool.quorate.topicDeletion().restorePlan(ticket);
         operation.nothingToDo = Optional.of(plan -> !plan.isExecutable());
         operation.goal = () -> assertThat(world.topics()).doesNotContain(topic);
+        operation.needs(world, 2, 8);
         return operation;
     }
 
@@ -221,8 +235,21 @@ final class Operations {
                 .all()
                 .get();
         world.awaitMetadata();
+        // With ZooKeeper, the name is taken until every replica is deleted.
+        Await.until(() -> world.admin
+                .createTopics(List.of(new NewTopic(topic, 1, (short) 1)), new CreateTopicsOptions().validateOnly(true))
+                .all()
+                .get());
         // A durability run beside it may raise a min ISR, which the user wants to keep.
         RestoreOptions.Builder options = RestoreOptions.builder();
+        if (!world.release.isAtLeast(2, 8)) {
+            // Without topic ids, only the user knows that the commits are of the same topic.
+            for (int i = 0; i < 3; i++) {
+                options.consent(
+                        "group " + ClusterInUse.ABANDONED_GROUP + " in " + ClusterInUse.ORDERS + "-" + i,
+                        Risk.DATA_LOSS);
+            }
+        }
         world.ownTopics().forEach(other -> options.skipIfRefused("configs of topic " + other + " " + World.MIN_ISR));
         var operation = new Operation<>(
                 "restore " + topic,
@@ -242,6 +269,7 @@ final class Operations {
         var operation = new Operation<>(
                 "elect", () -> tool.quorate.elections(), elections -> Run.of(elections.electPreferred()));
         operation.goalAtRest = this::preferredReplicasLead;
+        operation.needs(world, 2, 2);
         return operation;
     }
 
@@ -254,7 +282,10 @@ final class Operations {
     /** A reassignment with any goal, or a durability run. */
     Operation<?> anyMove() throws Exception {
         int broker = step.any(World.BROKERS);
-        return switch (step.random.nextInt(17)) {
+        if (step.lateBrokerDeletes && step.random.nextInt(4) == 0) {
+            return empty(ReassignmentGoal.replaceBroker(1, ClusterChoice.LATE_BROKER), 1);
+        }
+        return switch (step.random.nextInt(world.disks.isEmpty() ? 17 : 19)) {
             case 0, 1 -> empty(ReassignmentGoal.decommission(broker), broker);
             case 2 ->
                 empty(
@@ -312,10 +343,7 @@ final class Operations {
             case 10 -> keepingBrokers(ReassignmentGoal.evenLogDirs());
             // The only broker of a rack has every partition with three replicas, so it may not get below that.
             case 11 -> atRest(ReassignmentGoal.relieveBrokers(1.5), () -> noBrokerHoldsMoreThan(1.5));
-            // No disk is full or has failed, so these must leave the cluster alone.
-            case 12 ->
-                keepingBrokers(
-                        step.any(List.of(ReassignmentGoal.relieveDisks(0.99), ReassignmentGoal.repairLogDirs())));
+            case 12, 17, 18 -> step.random.nextBoolean() ? relieveDisks() : repairLogDirs();
             case 13 -> atRest(ReassignmentGoal.balanceLeaders(), this::preferredReplicasLead);
             case 14 ->
                 atRest(ReassignmentGoal.evacuateLeadership(broker), () -> assertThat(
@@ -324,6 +352,40 @@ final class Operations {
                                 info.replicas().size() > 1 && info.leader().id() == broker));
             default -> makeDurable();
         };
+    }
+
+    private Operation<?> relieveDisks() {
+        var operation = after(Event.DISK_FILLS, ReassignmentGoal.relieveDisks(world.disks.isEmpty() ? 0.99 : 0.95));
+        operation.relief = () -> assertThat(world.disks.values()).allMatch(disk -> disk.usage() < 0.96);
+        operation.needs(world, 3, 3);
+        return operation;
+    }
+
+    /** A replica stays if it has no source, or no other broker to go to. */
+    private Operation<?> repairLogDirs() {
+        var operation = after(Event.DISK_FAILS, ReassignmentGoal.repairLogDirs());
+        operation.relief = () -> Await.until(() -> {
+            Step.LogDir failed = step.troubled.orElseThrow();
+            assertThat(world.replicas().entrySet())
+                    .filteredOn(one -> failed.replicas().contains(one.getKey()))
+                    .filteredOn(
+                            one -> one.getValue().size() > 1 && one.getValue().size() < World.BROKERS.size())
+                    .noneMatch(one -> one.getValue().contains(failed.broker()));
+        });
+        return operation;
+    }
+
+    /** If no disk is full or has failed, the goal must leave the cluster alone. */
+    private Operation<?> after(Event cause, ReassignmentGoal goal) {
+        var operation = keepingBrokers(goal);
+        Await.Assertion unchanged = operation.goal;
+        operation.goal = () -> {
+            if (step.troubled.isEmpty()) {
+                unchanged.check();
+            }
+        };
+        operation.cause = Optional.of(cause);
+        return operation;
     }
 
     private void brokersOfARackAreEven() throws Exception {
@@ -363,6 +425,7 @@ final class Operations {
         operation.fromTicket = ticket -> tool.moves(step).restorePlan(ticket);
         operation.resume = () -> tool.moves(step).resume().map(Run::of);
         operation.nothingToDo = Optional.of(plan -> plan.isExecutable() && plan.isEmpty());
+        operation.needs(world, 2, 4);
         return operation;
     }
 
@@ -391,13 +454,10 @@ final class Operations {
     private Operation<?> empty(ReassignmentGoal goal, int broker) {
         step.staying.remove(broker);
         var operation = placing(goal, (name, on) -> !on.contains(broker));
-        operation.afterwards = () -> world.admin
-                .incrementalAlterConfigs(Map.of(
-                        new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker)),
-                        List.of(new AlterConfigOp(
-                                new ConfigEntry("cordoned.log.dirs", ""), AlterConfigOp.OpType.DELETE))))
-                .all()
-                .get();
+        if (world.release.isAtLeast(4, 3)) {
+            operation.afterwards =
+                    () -> world.alterBroker(broker, AlterConfigOp.OpType.DELETE, "cordoned.log.dirs", "");
+        }
         return operation;
     }
 
@@ -412,59 +472,12 @@ final class Operations {
         operation.fromTicket = ticket -> tool.moves(step).restoreDurabilityPlan(ticket);
         operation.resume = () -> tool.moves(step).resumeDurability().map(Run::of);
         operation.nothingToDo = Optional.of(plan -> plan.isExecutable() && plan.isEmpty());
+        operation.needs(world, 2, 4);
         operation.goal = () -> {
             assertThat(step.late.contains(topic) ? List.<List<Integer>>of() : world.replicas(topic))
                     .allMatch(on -> on.size() >= 3);
             assertThat(world.configs().get(topic + " " + World.MIN_ISR)).isEqualTo("2");
         };
         return operation;
-    }
-
-    /** Restarts a node with a setting, and may leave its rollback for the next step. */
-    Operation<?> anyRestart(Queue<Function<Operations, Operation<?>>> next) {
-        int node = step.any(World.BROKERS);
-        if (step.random.nextInt(4) == 0) {
-            var operation = restart(
-                    "restart with a retention of 1 ms",
-                    request(World.BROKERS, "log.retention.ms", "1"),
-                    Upgrades::start);
-            operation.harmful = true;
-            return operation;
-        }
-        String before = step.configs.getOrDefault(node + " " + SETTING, "");
-        String value = String.valueOf(1000 + step.random.nextInt(100_000));
-        UpgradeRequest request = request(List.of(node), SETTING, value);
-        if (step.random.nextBoolean()) {
-            next.add(later -> later.expecting(
-                    later.restart("roll back node " + node, request, Upgrades::rollBack), node, before));
-        }
-        return expecting(restart("restart node " + node, request, Upgrades::start), node, value);
-    }
-
-    private static UpgradeRequest request(List<Integer> nodes, String key, String value) {
-        return UpgradeRequest.restart()
-                .onlyNodes(Set.copyOf(nodes))
-                .change(ConfigChange.setting(key, value))
-                .policy(new RestartPolicy(
-                        SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY,
-                        0,
-                        RestartPolicy.QuorumRule.MAJORITY,
-                        Set.of(ClusterInUse.SCRATCH)))
-                .build();
-    }
-
-    private Operation<?> restart(
-            String name, UpgradeRequest request, BiFunction<Upgrades, UpgradePlan, UpgradeExecution> start) {
-        var operation = new Operation<>(
-                name, () -> tool.upgrades(step).plan(request), plan -> Run.of(start.apply(tool.upgrades(step), plan)));
-        operation.resume = () -> tool.upgrades(step).resume().map(Run::of);
-        return operation;
-    }
-
-    private Operation<?> expecting(Operation<?> restart, int node, String value) {
-        step.restarting.add(node);
-        restart.goal = () -> assertThat(world.configs().getOrDefault(node + " " + SETTING, ""))
-                .isEqualTo(value);
-        return restart;
     }
 }

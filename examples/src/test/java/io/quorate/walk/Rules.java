@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.architecture.Await;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.fixture.ClusterInUse;
+import io.quorate.fixture.OldRecords;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthFinding;
+import io.quorate.health.HealthPolicy;
+import io.quorate.health.HealthSection;
 import io.quorate.health.HealthStatus;
 import io.quorate.reassignment.execute.DurabilityResult;
 import io.quorate.reassignment.execute.ReassignmentResult;
@@ -15,34 +18,40 @@ import io.quorate.result.OperationResult;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
 
 /** The rules of docs/reliability.md. What the cluster is like, they learn from Kafka's own clients alone. */
 final class Rules {
+    private static final String SURVIVAL = "7. No broker or log dir dies of what Quorate asked for";
     private static final String THROTTLE = ".*(throttled|log.dirs.io).*";
     private static final TopicPartition CLAIMS = new TopicPartition("__quorate_claims", 0);
 
     private final World world;
     private final ClusterInUse inUse;
     private final Map<String, Map<TopicPartition, Long>> commits = new HashMap<>();
+    private List<?> retention;
 
     Rules(World world, ClusterInUse inUse) throws Exception {
         this.world = world;
         this.inUse = inUse;
+        retention = retention();
         nothingIsLost();
     }
 
     void nothingIsLost() throws Exception {
-        rule("1. No acknowledged record or commit is lost without consent", () -> {
+        rule("1. No acknowledged record, however old, and no commit is lost without consent", () -> {
             Map<TopicPartition, Map<Long, Long>> unread = new HashMap<>();
             world.acknowledged.forEach((partition, offsets) -> unread.put(partition, new HashMap<>(offsets)));
             if (!unread.isEmpty()) {
@@ -53,7 +62,7 @@ final class Rules {
             unread.forEach((partition, offsets) ->
                     assertThat(offsets).as("lost in %s", partition).isEmpty());
             inUse.assertNothingLost();
-            inUse.oldRecords().assertKept();
+            oldRecordsAreKept();
             for (String group : List.of(
                     ClusterInUse.WORKING_GROUP,
                     ClusterInUse.IDLE_GROUP,
@@ -69,20 +78,43 @@ final class Rules {
         });
     }
 
+    /** Old brokers make no retention check in their first 30 s, so this waits for one only if its result can have changed. */
+    private void oldRecordsAreKept() throws Exception {
+        List<?> before = retention;
+        retention = retention();
+        if (retention.equals(before)) {
+            inUse.oldRecords().assertPresent();
+        } else {
+            inUse.oldRecords().assertKept();
+        }
+    }
+
+    /** All that decides whether the old records stay: their brokers, and the brokers' configs and release. */
+    private List<?> retention() throws Exception {
+        Map<String, String> configs = world.configs();
+        configs.keySet().removeIf(key -> !Character.isDigit(key.charAt(0)) || key.endsWith(Restarts.SETTING));
+        return List.of(
+                configs,
+                world.release,
+                world.replicas(OldRecords.TOPIC).stream().flatMap(List::stream).collect(Collectors.toSet()));
+    }
+
+    void theDiskIsRelieved(Attempt<?> attempt) throws Exception {
+        rule("2. Success means that the goal holds", attempt.operation.relief);
+    }
+
     /** Beside another operation, a change cannot be attributed to the refused one. */
     void theResultIsTrue(Step step, Attempt<?> attempt, boolean alone) throws Exception {
+        boolean refused = attempt.refused || attempt.operation.harmful || attempt.operation.lacking.isPresent();
         rule("2. Success means that the goal holds, and a refusal that nothing changed", () -> {
             if (attempt.succeeded()) {
                 assertThat(attempt.operation.harmful)
                         .as("succeeded without consent")
                         .isFalse();
                 attempt.operation.goal.check();
-            } else if (alone
-                    && (attempt.refused
-                            || attempt.operation.harmful
-                            || ended(attempt, ReassignmentResult.Outcome.CANCELLED))) {
+            } else if (alone && (refused || ended(attempt, ReassignmentResult.Outcome.CANCELLED))) {
                 assertUnchanged(step.replicas, world.replicas(), partition -> step.foreign.contains(partition.topic()));
-                if (attempt.refused || attempt.operation.harmful) {
+                if (refused) {
                     assertUnchanged(
                             step.configs,
                             world.configs(),
@@ -112,6 +144,20 @@ final class Rules {
                     .as("the second plan is empty")
                     .isTrue();
         });
+    }
+
+    void theRefusalNamesTheRelease(Attempt<?> attempt) throws Exception {
+        rule("3. What the release lacks is refused, with the release that it needs", () -> {
+            assertThat(attempt.succeeded()).as("%s succeeds", attempt).isFalse();
+            assertThat(attempt.told).contains(attempt.operation.lacking.orElseThrow());
+        });
+    }
+
+    /** After the remedy for a receiver that would have deleted old records. */
+    void theRefusalWasNeeded() throws Exception {
+        rule("3. Only a move that would delete records is refused for its retention", () -> assertThat(
+                        world.replicas(OldRecords.TOPIC))
+                .anyMatch(on -> on.contains(ClusterChoice.LATE_BROKER)));
     }
 
     /** A cancellation or a new tool is the user's own act, so it needs no remedy unless the cluster has changed too. */
@@ -194,15 +240,59 @@ final class Rules {
             }
             inUse.assertWorking();
             boolean spread = world.replicas().values().stream().allMatch(World::isSpread);
-            ClusterHealth health = tool.quorate.health();
+            ClusterHealth health = world.choice.zooKeeper()
+                    ? tool.quorate.health(HealthPolicy.builder()
+                            .ignoring(HealthSection.QUORUM)
+                            .build())
+                    : tool.quorate.health();
             // How full the disk of this machine is, is not the walk's doing.
             assertThat(health.findings())
                     .as(health.describe())
                     .filteredOn(finding -> finding.status() != HealthStatus.HEALTHY
-                            && !finding.id().equals("log-dirs-filling"))
+                            && !(world.disks.isEmpty() && finding.id().equals("log-dirs-filling")))
                     .map(HealthFinding::id)
                     .isEqualTo(spread ? List.of() : List.of("partitions-rack-unsafe"));
         });
+    }
+
+    /** Asks only the operating system, so it also works during a fault. */
+    static void noBrokerDies(Step step) throws Exception {
+        rule(SURVIVAL, () -> {
+            for (int broker : World.BROKERS) {
+                OptionalLong now = step.world.cluster.node(broker).pid();
+                if (!step.restarting.contains(broker)) {
+                    assertThat(now)
+                            .as("process of broker %d", broker)
+                            .isEqualTo(step.processes.getOrDefault(broker, now));
+                }
+            }
+            assertThat(step.world.disks.values())
+                    .filteredOn(disk -> disk.freeBytes() == 0)
+                    .as("full disks")
+                    .isEmpty();
+        });
+    }
+
+    /** Once the faults are repaired. */
+    void everyBrokerIsWhole(Step step) throws Exception {
+        noBrokerDies(step);
+        rule(SURVIVAL, () -> {
+            for (int broker : World.BROKERS) {
+                assertThat(world.cluster.node(broker).pid())
+                        .as("process of broker %d", broker)
+                        .isPresent();
+                Await.until(() -> assertThat(world.logDirs(broker)).isNotEmpty());
+                world.logDirs(broker)
+                        .forEach((path, dir) -> assertThat(dir.error()).as(path).isNull());
+            }
+        });
+    }
+
+    /** By default, a run reports a stall after a minute. */
+    static void aStalledRunSaysWhy(Progress progress) throws Exception {
+        rule("8. A run that makes no progress says why", () -> assertThat(progress.unexplained())
+                .as("time without progress or a reason")
+                .isLessThan(Duration.ofSeconds(90)));
     }
 
     private static void rule(String text, Await.Assertion holds) throws Exception {

@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +34,15 @@ final class Step {
     final Set<Integer> staying = new HashSet<>(World.BROKERS);
 
     final Set<Integer> restarting = new HashSet<>();
+    /** The process of each broker, except one that an event kills. */
+    final Map<Integer, OptionalLong> processes = new ConcurrentHashMap<>();
+
+    final boolean lateBrokerDeletes;
+    /** The log dir that an event has filled or failed. */
+    volatile Optional<LogDir> troubled = Optional.empty();
+
+    /** A log dir with its replicas, when it was read. */
+    record LogDir(int broker, String path, Set<TopicPartition> replicas) {}
 
     private final Deque<String> unused;
     private final List<String> story;
@@ -43,6 +54,8 @@ final class Step {
         this.story = story;
         replicas = world.replicas();
         configs = world.configs();
+        lateBrokerDeletes = world.lateBrokerDeletes(configs);
+        World.BROKERS.forEach(id -> processes.put(id, world.cluster.node(id).pid()));
         unused = new ArrayDeque<>(shuffled(world.ownTopics()));
     }
 

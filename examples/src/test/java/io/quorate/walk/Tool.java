@@ -12,11 +12,13 @@ import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** A user's program. Its successor shares only the journals with it. */
 final class Tool implements AutoCloseable {
     private final TestCluster cluster;
     private final boolean journalInKafka;
+    final Progress progress = new Progress();
     Quorate quorate;
 
     Tool(TestCluster cluster, boolean journalInKafka) {
@@ -26,13 +28,14 @@ final class Tool implements AutoCloseable {
     }
 
     Reassignments moves(Step step) {
-        return Reassignments.of(quorate)
-                .throttle(DataRate.ofMegabytesPerSecond(1))
+        Reassignments moves = Reassignments.of(quorate);
+        return (step.world.release.isAtLeast(2, 6) ? moves.throttle(DataRate.ofMegabytesPerSecond(1)) : moves)
                 .journal(
                         journalInKafka
                                 ? TopicJournal.builder(cluster.clientConfig()).build()
                                 : FileJournal.in(file("moves")))
                 .listener(event -> {
+                    progress.on(event);
                     if (!(event instanceof ReassignmentEvent.Advanced)) {
                         step.tell("  " + event.describe());
                     }
@@ -41,7 +44,11 @@ final class Tool implements AutoCloseable {
 
     Upgrades upgrades(Step step) {
         return Upgrades.of(quorate, new TestClusterLifecycle(cluster), FileUpgradeJournal.in(file("restarts")))
-                .listener(event -> step.tell("  " + event.describe()));
+                .canarySoak(Duration.ZERO)
+                .listener(event -> {
+                    progress.on(event);
+                    step.tell("  " + event.describe());
+                });
     }
 
     Path file(String name) {

@@ -23,42 +23,54 @@ import java.util.function.Function;
 import org.apache.kafka.clients.producer.Producer;
 
 /**
- * A seeded walk through the life of a cluster in use: {@code Walk SEED STEPS}. Each step is one or two {@link Operations} under
- * {@link Events}, judged by the {@link Rules}. Even seeds use claims, and a journal in Kafka.
+ * A seeded walk through the life of a cluster in use: {@code Walk SEED STEPS [RELEASE]}. Each step is one or two {@link Operations} under
+ * {@link Events}, judged by the {@link Rules}. The seed also makes the {@link ClusterChoice}.
  *
  * <p>The seed fixes the choices, but not Kafka's timing or placement, so a broken rule is reported with the story of the steps.
  */
 public final class Walk {
+    private static final int STEPS_BETWEEN_UPGRADES = 30;
+
     private final World world;
     private final ClusterInUse inUse;
     private final Rules rules;
     private final Tool first;
     private final Tool second;
-    private final Queue<Function<Operations, Operation<?>>> next = new ArrayDeque<>();
+    private final Queue<Function<Restarts, Operation<?>>> next = new ArrayDeque<>();
     private final List<String> titles = new ArrayList<>();
     private final List<String> story = new CopyOnWriteArrayList<>();
+    private final long start = System.nanoTime();
+    private int upgradeAt;
 
     private Walk(World world, Tool first, Tool second) throws Exception {
         this.world = world;
         this.first = first;
         this.second = second;
         inUse = world.inUse;
+        upgradeAt = world.choice.upgradeAt();
         rules = new Rules(world, inUse);
     }
 
     public static void main(String[] args) throws Exception {
-        if (args.length != 2) {
-            throw new IllegalArgumentException("Expected the arguments SEED STEPS");
+        if (args.length < 2 || args.length > 3) {
+            throw new IllegalArgumentException("Expected the arguments SEED STEPS [RELEASE]");
         }
-        int steps = run(Long.parseLong(args[0]), Integer.parseInt(args[1]), Duration.ofDays(1));
+        long seed = Long.parseLong(args[0]);
+        ClusterChoice choice = ClusterChoice.of(seed);
+        int steps = run(
+                seed,
+                args.length == 3 ? choice.withRelease(args[2]) : choice,
+                Integer.parseInt(args[1]),
+                Duration.ofDays(1));
         System.out.println("No rule broke in " + steps + " steps of seed " + args[0]);
     }
 
     /** Begins no step after the limit, and returns how many were made. */
-    static int run(long seed, int steps, Duration limit) throws Exception {
+    static int run(long seed, ClusterChoice choice, int steps, Duration limit) throws Exception {
+        System.out.println("Seed " + seed + ": " + choice);
         long start = System.nanoTime();
-        boolean claims = seed % 2 == 0;
-        try (World world = new World();
+        boolean claims = choice.claims();
+        try (World world = new World(choice);
                 Tool first = new Tool(world.cluster, claims);
                 Tool second = new Tool(world.cluster, claims)) {
             Walk walk = new Walk(world, first, second);
@@ -76,9 +88,9 @@ public final class Walk {
                     walk.step(new Random(seeds.nextLong()));
                 }
             } catch (AssertionError | Exception e) {
-                world.cluster.keepFiles();
+                world.keepFiles();
                 throw new AssertionError(
-                        "Seed " + seed + ": " + e + "\n" + String.join("\n", walk.titles) + "\n"
+                        "Seed " + seed + " (" + choice + "): " + e + "\n" + String.join("\n", walk.titles) + "\n"
                                 + String.join("\n", walk.story) + "\nThe brokers' logs are in "
                                 + world.cluster.directory(),
                         e);
@@ -93,12 +105,18 @@ public final class Walk {
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
         try {
             prepareTopics(producer, new Random(random.nextLong()));
+            if (next.isEmpty() && titles.size() + 1 >= upgradeAt) {
+                upgradeAt += STEPS_BETWEEN_UPGRADES;
+                ClusterChoice.after(world.release).ifPresent(target -> next.add(now -> now.upgrade(target, next)));
+            }
             boolean hasRun = !next.isEmpty() || random.nextInt(3) > 0;
             boolean moves = hasRun && next.isEmpty() && random.nextInt(7) > 0;
             Step step = new Step(world, new Random(moves ? seedOfAMove(random) : random.nextLong()), story);
             List<Attempt<?>> attempts = choose(step, hasRun, moves);
-            Events events = new Events(step, hasRun);
-            titles.add("Step " + (titles.size() + 1) + ": " + attempts + " " + events.chosen());
+            Events events = new Events(step, attempts.get(0).operation, hasRun, moves);
+            titles.add("Step " + (titles.size() + 1) + " at "
+                    + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s: " + attempts + " "
+                    + events.chosen());
             System.out.println(titles.get(titles.size() - 1));
 
             Future<?> traffic =
@@ -107,8 +125,9 @@ public final class Walk {
             judge(step, attempts, events);
             traffic.cancel(false);
             rules.nothingStays(step, events.failsANode());
-            rules.healthAgrees(first, producer);
             rules.nothingIsLost();
+            rules.healthAgrees(first, producer);
+            rules.everyBrokerIsWhole(step);
         } finally {
             threads.shutdownNow();
             producer.close(Duration.ZERO);
@@ -138,7 +157,9 @@ public final class Walk {
         for (int draw = 0; draw < 2; draw++) {
             long seed = random.nextLong();
             Step trial = new Step(world, new Random(seed), new ArrayList<>());
-            if (!new Attempt<>(trial, first, new Operations(trial, first).anyMove()).findsNothingToDo()) {
+            Operation<?> move = new Operations(trial, first).anyMove();
+            if ((move.cause.isPresent() && !world.disks.isEmpty())
+                    || !new Attempt<>(trial, first, move).findsNothingToDo()) {
                 return seed;
             }
         }
@@ -152,14 +173,16 @@ public final class Walk {
             return List.of(new Attempt<>(step, first, operations.anyCall(inUse)));
         }
 
+        Restarts restarts = new Restarts(step, first);
         Operation<?> run = moves
                 ? operations.anyMove()
-                : next.isEmpty() ? operations.anyRestart(next) : next.remove().apply(operations);
+                : next.isEmpty() ? restarts.anyRestart(next) : next.remove().apply(restarts);
         List<Attempt<?>> attempts = new ArrayList<>(List.of(new Attempt<>(step, first, run)));
         if (step.random.nextInt(3) == 0) {
-            Operations others = new Operations(step, second);
-            Operation<?> beside =
-                    moves && step.random.nextInt(6) == 0 ? others.anyRestart(next) : others.anyCall(inUse);
+
+            Operation<?> beside = moves && step.random.nextInt(6) == 0
+                    ? new Restarts(step, second).anyRestart(next)
+                    : new Operations(step, second).anyCall(inUse);
             attempts.add(new Attempt<>(step, second, beside));
         }
         return attempts;
@@ -185,11 +208,15 @@ public final class Walk {
         events.happen(Moment.DURING_THE_RUN, main);
         main.await();
         beside.get(5, TimeUnit.MINUTES);
+        if (attempts.size() == 1 && main.succeeded()) {
+            events.whileTheCauseLasts(() -> rules.theDiskIsRelieved(main));
+        }
         events.awaitRepair();
     }
 
     private void judge(Step step, List<Attempt<?>> attempts, Events events) throws Exception {
         step.tell("settling");
+        rules.everyBrokerIsWhole(step);
         world.settle();
         for (Attempt<?> attempt : attempts) {
             rules.theResultIsTrue(step, attempt, attempts.size() == 1);
@@ -205,7 +232,17 @@ public final class Walk {
                 continue;
             }
             boolean interfere = attempts.size() > 1 && attempts.stream().allMatch(one -> one.operation.disturbs);
-            if (!interfere && events.chosen().isEmpty()) {
+            boolean undisturbed = !interfere && events.chosen().isEmpty();
+            if (attempt.operation.lacking.isPresent()) {
+                if (!events.failsANode() && step.restarting.isEmpty()) {
+                    rules.theRefusalNamesTheRelease(attempt);
+                }
+            } else if (attempt.wasRefusedForRetention()) {
+                rules.theRemedyWorks(attempt);
+                if (undisturbed) {
+                    rules.theRefusalWasNeeded();
+                }
+            } else if (undisturbed) {
                 rules.aValidOperationSucceeds(attempt);
             } else {
                 if (!interfere

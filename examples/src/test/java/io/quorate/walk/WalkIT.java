@@ -17,6 +17,7 @@ class WalkIT {
     @ValueSource(longs = {11, 12})
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void noRuleBreaks(long seed) throws Exception {
-        assertThat(Walk.run(seed, Integer.MAX_VALUE, Duration.ofMinutes(5))).isPositive();
+        assertThat(Walk.run(seed, ClusterChoice.of(seed), Integer.MAX_VALUE, Duration.ofMinutes(5)))
+                .isPositive();
     }
 }

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.Await;
 import io.quorate.fixture.ClusterInUse;
-import io.quorate.testkit.cluster.NodeSpec;
+import io.quorate.fixture.SmallDisks;
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.cluster.TestClusterBuilder;
-import io.quorate.testkit.cluster.Timeouts;
+import io.quorate.testkit.distribution.KafkaRelease;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +29,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -53,43 +55,35 @@ final class World implements AutoCloseable {
     static final String OWN = "walk-";
     static final String MIN_ISR = "min.insync.replicas";
 
+    final ClusterChoice choice;
     final ClusterInUse inUse;
     final TestCluster cluster;
     final Admin admin;
     /** For each partition of the walk, the number in the record at each acknowledged offset. */
     final Map<TopicPartition, Map<Long, Long>> acknowledged = new ConcurrentHashMap<>();
 
+    /** The small disks by path, if the cluster has them. */
+    final Map<String, SmallDisks.Disk> disks = new TreeMap<>();
+    /** The release whose features the cluster has. An upgrade changes it when it is finalized. */
+    KafkaRelease release;
+
+    private final SmallDisks files = SmallDisks.create();
     private final AtomicLong records = new AtomicLong();
     private int topics;
+    private boolean keepsFiles;
 
-    World() throws Exception {
-        TestClusterBuilder builder = TestCluster.builder()
-                .logDirs(2)
-                .links()
-                .timeouts(Timeouts.KAFKA_DEFAULTS)
-                .startTimeout(Duration.ofMinutes(4));
-        BROKERS.forEach(
-                id -> builder.node((id <= 3 ? NodeSpec.combined(id) : NodeSpec.broker(id)).withRack("rack" + id % 3)));
-        // Small fetches and short quota windows let a throttle slow down a copy of 1 MB.
-        Map.of(
-                        "replica.fetch.max.bytes",
-                        "100000",
-                        "replica.fetch.response.max.bytes",
-                        "200000",
-                        "replica.fetch.backoff.ms",
-                        "200",
-                        "replication.quota.window.num",
-                        "2",
-                        "alter.log.dirs.replication.quota.window.num",
-                        "2",
-                        "broker.session.timeout.ms",
-                        "5000",
-                        "broker.heartbeat.interval.ms",
-                        "500",
-                        "auto.leader.rebalance.enable",
-                        "false")
-                .forEach(builder::property);
-        inUse = ClusterInUse.start(builder);
+    World(ClusterChoice choice) throws Exception {
+        this.choice = choice;
+        release = choice.release();
+        if (choice.smallDisks()) {
+            Runtime.getRuntime().addShutdownHook(new Thread(files::unmount));
+            for (int broker : BROKERS) {
+                Stream.of(1, 2)
+                        .map(dir -> files.mount(broker, dir, 64))
+                        .forEach(disk -> disks.put(disk.path().toString(), disk));
+            }
+        }
+        inUse = ClusterInUse.start(choice.builder().directory(files.directory()), List.of(1, 2, 3));
         cluster = inUse.cluster();
         Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
         settings.put("request.timeout.ms", 5000);
@@ -196,8 +190,10 @@ final class World implements AutoCloseable {
 
     /** The partitions that are being copied between brokers or log dirs. */
     Set<TopicPartition> moving() throws Exception {
-        Set<TopicPartition> all = new HashSet<>(
-                admin.listPartitionReassignments().reassignments().get().keySet());
+        Set<TopicPartition> all = new HashSet<>();
+        if (release.isAtLeast(2, 4)) {
+            all.addAll(admin.listPartitionReassignments().reassignments().get().keySet());
+        }
         for (int broker : BROKERS) {
             logDirs(broker).values().forEach(dir -> dir.replicaInfos().entrySet().stream()
                     .filter(replica -> replica.getValue().isFuture())
@@ -218,6 +214,25 @@ final class World implements AutoCloseable {
         return all;
     }
 
+    /** Whether the late broker would delete the old records. A dynamic retention overrides its file. */
+    boolean lateBrokerDeletes(Map<String, String> configs) {
+        long inFile = Duration.ofHours(choice.retentionHours()).toMillis();
+        String millis = configs.getOrDefault(ClusterChoice.LATE_BROKER + " log.retention.ms", String.valueOf(inFile));
+        return Duration.ofMillis(Long.parseLong(millis)).toDays() <= 10;
+    }
+
+    void alterBroker(int broker, AlterConfigOp.OpType type, String key, String value) throws Exception {
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker)),
+                        List.of(new AlterConfigOp(new ConfigEntry(key, value), type))))
+                .all()
+                .get();
+    }
+
+    SmallDisks.Disk disk(String logDir) {
+        return Objects.requireNonNull(disks.get(logDir));
+    }
+
     Map<TopicPartition, Long> commits(String group) throws Exception {
         return admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().entrySet().stream()
                 .collect(Collectors.toMap(
@@ -226,6 +241,18 @@ final class World implements AutoCloseable {
 
     /** Waits until every node has the metadata of now. */
     void awaitMetadata() throws Exception {
+        if (choice.zooKeeper()) {
+            // The controller is one of them.
+            Await.until(() -> {
+                Set<String> first = BrokerMetadata.of(cluster.node(1));
+                for (int broker : BROKERS) {
+                    assertThat(BrokerMetadata.of(cluster.node(broker)))
+                            .contains("broker " + broker)
+                            .hasSameElementsAs(first);
+                }
+            });
+            return;
+        }
         AtomicLong end = new AtomicLong(-1);
         Await.until(() -> {
             QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
@@ -269,9 +296,22 @@ final class World implements AutoCloseable {
         return racks(replicas) == Math.min(replicas.size(), racks(BROKERS));
     }
 
+    void keepFiles() {
+        keepsFiles = true;
+    }
+
     @Override
     public void close() {
         admin.close(Duration.ZERO);
-        inUse.close();
+        try {
+            if (keepsFiles) {
+                cluster.close(); // the final check could wait long for a broken cluster
+            } else {
+                inUse.close();
+                files.close();
+            }
+        } finally {
+            files.unmount();
+        }
     }
 }
