@@ -47,7 +47,11 @@ final class Progress {
         }
     }
 
-    /** For how long the run has had neither progress nor a reason to wait. */
+    /** The brokers that the user is told to restart, because their copies between log dirs are stalled. */
+synchronized List<Integer> brokersToRestart() {
+return World.BROKERS.stream().filter(id -> reasons.toString().contains("then restart broker " + id)).toList(); }
+
+/** For how long the run has had neither progress nor a reason to wait. */
     synchronized Duration unexplained() {
         return reasons.isEmpty() ? Duration.ofNanos(System.nanoTime() - advancedAt) : Duration.ZERO;
     }

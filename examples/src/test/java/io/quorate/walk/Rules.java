@@ -34,7 +34,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The rules of docs/reliability.md. What the cluster is like, they learn from Kafka's own clients alone. */
 final class Rules {
-    private static final String SURVIVAL = "7. No broker or log dir dies of what Quorate asked for";
+    private static final String NO_LOSS = "1. No acknowledged record, however old, and no commit is lost without consent";
+private static final String SURVIVAL = "7. No broker or log dir dies of what Quorate asked for";
     private static final String THROTTLE = ".*(throttled|log.dirs.io).*";
     private static final TopicPartition CLAIMS = new TopicPartition("__quorate_claims", 0);
 
@@ -51,7 +52,7 @@ final class Rules {
     }
 
     void nothingIsLost() throws Exception {
-        rule("1. No acknowledged record, however old, and no commit is lost without consent", () -> {
+        rule(NO_LOSS, () -> {
             Map<TopicPartition, Map<Long, Long>> unread = new HashMap<>();
             world.acknowledged.forEach((partition, offsets) -> unread.put(partition, new HashMap<>(offsets)));
             if (!unread.isEmpty()) {
@@ -62,7 +63,6 @@ final class Rules {
             unread.forEach((partition, offsets) ->
                     assertThat(offsets).as("lost in %s", partition).isEmpty());
             inUse.assertNothingLost();
-            oldRecordsAreKept();
             for (String group : List.of(
                     ClusterInUse.WORKING_GROUP,
                     ClusterInUse.IDLE_GROUP,
@@ -79,17 +79,13 @@ final class Rules {
     }
 
     /** Old brokers make no retention check in their first 30 s, so this waits for one only if its result can have changed. */
-    private void oldRecordsAreKept() throws Exception {
+    void oldRecordsAreKept() throws Exception {
         List<?> before = retention;
         retention = retention();
-        if (retention.equals(before)) {
-            inUse.oldRecords().assertPresent();
-        } else {
-            inUse.oldRecords().assertKept();
-        }
-    }
+        rule(NO_LOSS, retention.equals(before) ? inUse.oldRecords()::assertPresent : inUse.oldRecords()::assertKept);
+}
 
-    /** All that decides whether the old records stay: their brokers, and the brokers' configs and release. */
+/** All that decides whether the old records stay: their brokers, and the brokers' configs and release. */
     private List<?> retention() throws Exception {
         Map<String, String> configs = world.configs();
         configs.keySet().removeIf(key -> !Character.isDigit(key.charAt(0)) || key.endsWith(Restarts.SETTING));

@@ -27,6 +27,7 @@ import org.apache.kafka.clients.producer.Producer;
  * {@link Events}, judged by the {@link Rules}. The seed also makes the {@link ClusterChoice}.
  *
  * <p>The seed fixes the choices, but not Kafka's timing or placement, so a broken rule is reported with the story of the steps.
+ * {@code -Dwalk.story=true} prints the story of every step.
  */
 public final class Walk {
     private static final int STEPS_BETWEEN_UPGRADES = 30;
@@ -101,6 +102,7 @@ public final class Walk {
 
     private void step(Random random) throws Exception {
         story.clear();
+inUse.slowDown(8);
         Producer<byte[], byte[]> producer = world.producer();
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
         try {
@@ -120,14 +122,19 @@ public final class Walk {
             System.out.println(titles.get(titles.size() - 1));
 
             Future<?> traffic =
-                    threads.scheduleWithFixedDelay(() -> world.write(producer), 0, 500, TimeUnit.MILLISECONDS);
+                    threads.scheduleWithFixedDelay(() -> world.write(producer), 500, 1500, TimeUnit.MILLISECONDS);
             act(attempts, events, threads);
             judge(step, attempts, events);
             traffic.cancel(false);
-            rules.nothingStays(step, events.failsANode());
-            rules.nothingIsLost();
-            rules.healthAgrees(first, producer);
-            rules.everyBrokerIsWhole(step);
+inUse.slowDown(1);
+step.tell("checking");
+            Future<?> reading = threads.submit(() -> { rules.nothingIsLost(); return true; });
+rules.nothingStays(step, events.failsANode());
+rules.oldRecordsAreKept();
+rules.healthAgrees(first, producer);
+reading.get();
+rules.everyBrokerIsWhole(step);
+if (Boolean.getBoolean("walk.story")) { step.tell("done"); story.forEach(System.out::println); }
         } finally {
             threads.shutdownNow();
             producer.close(Duration.ZERO);

@@ -257,9 +257,9 @@ final class World implements AutoCloseable {
         Await.until(() -> {
             QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
             end.compareAndSet(-1, quorum.highWatermark());
-            assertThat(Stream.concat(quorum.voters().stream(), quorum.observers().stream()))
-                    .hasSameSizeAs(BROKERS)
-                    .allMatch(node -> node.logEndOffset() > end.get());
+            // After an upgrade to 3.9, an observer is also listed without its directory id for a while.
+assertThat(Stream.concat(quorum.voters().stream(), quorum.observers().stream()))
+                    .filteredOn(node -> node.logEndOffset() > end.get()).map(QuorumInfo.ReplicaState::replicaId).containsAll(BROKERS);
             // A broker answers from what it has applied, not fetched. It reports that offset as the epoch of its
             // features.
             for (int broker : BROKERS) {
