@@ -8,7 +8,6 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.fixture.OldRecords;
 import io.quorate.result.OperationResult;
 import io.quorate.result.Plan;
-import io.quorate.testkit.fault.Recovery;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.walk.Operation.Run;
 import java.time.Duration;
@@ -83,32 +82,39 @@ final class Attempt<P> {
     }
 
     /** Follows the listener's remedy for the stall that Kafka 3.8 is known for, once. Any other stall breaks the walk. */
-void await() throws Exception {
-Set<Integer> stalled = new TreeSet<>();
-boolean known = step.world.release.isAtLeast(3, 8) && !step.world.release.isAtLeast(3, 9);
-await(() -> { if (known && stalled.addAll(tool.progress.brokersToRestart())) { cancel(); } });
-if (stalled.isEmpty()) { return; }
-for (int broker : stalled) {
-step.tell("restarting broker " + broker);
-step.processes.remove(broker);
-step.world.cluster.stop(broker);
-step.world.cluster.start(broker);
-Recovery.of(step.world.cluster).await(Await.LIMIT);
-}
-step.world.settle();
-run = Optional.of(operation.start.apply(told(operation.plan.get())));
-await(() -> {});
-}
+    void await() throws Exception {
+        Set<Integer> stalled = new TreeSet<>();
+        boolean known = step.world.release.isAtLeast(3, 8) && !step.world.release.isAtLeast(3, 9);
+        await(() -> {
+            if (known && stalled.addAll(tool.progress.brokersToRestart())) {
+                cancel();
+            }
+        });
+        if (stalled.isEmpty()) {
+            return;
+        }
+        for (int broker : stalled) {
+            step.restart(broker, Set.of());
+        }
+        step.world.settle();
+        run = Optional.of(operation.start.apply(told(operation.plan.get())));
+        await(() -> {});
+    }
 
-private void await(Runnable meanwhile) throws Exception {
-if (run.isPresent()) {
-tool.progress.advanced();
-result = Optional.of(run.get().await(() -> { Rules.noBrokerDies(step); Rules.aStalledRunSaysWhy(tool.progress); meanwhile.run(); }));
-tool.progress.reset();
-tell(operation.name + ": " + result.get().describe());
-} }
+    private void await(Runnable meanwhile) throws Exception {
+        if (run.isPresent()) {
+            tool.progress.advanced();
+            result = Optional.of(run.get().await(() -> {
+                Rules.noBrokerDies(step);
+                Rules.aStalledRunSaysWhy(tool.progress);
+                meanwhile.run();
+            }));
+            tool.progress.reset();
+            tell(operation.name + ": " + result.get().describe());
+        }
+    }
 
-boolean succeeded() {
+    boolean succeeded() {
         return result.filter(OperationResult::isSuccess).isPresent();
     }
 

@@ -40,7 +40,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** What users do, with the calls of the guides. Each goal is read with Kafka's own clients. */
@@ -223,6 +222,15 @@ final class Operations {
 
     /** After a backup, somebody deletes a topic and a group. The first rule then requires the group's commits. */
     private Operation<?> restore() throws Exception {
+        // Plans warn of stray copies, which would break the recreated topic.
+        List<String> own = world.ownTopics();
+        for (int broker : World.BROKERS) {
+            Set<TopicPartition> strays = world.strays(broker);
+            if (strays.stream().anyMatch(stray -> own.contains(stray.topic()))) {
+                step.restart(broker, strays);
+                world.settle();
+            }
+        }
         Path file = tool.file("backup.json");
         tool.quorate.backup().writeTo(file);
         String topic = step.takeTopic();
@@ -337,7 +345,8 @@ final class Operations {
                                 Objects.requireNonNull(world.logDirs(broker).get(dir))
                                         .replicaInfos()
                                         .keySet())
-                        .allMatch(name -> step.late.contains(name.topic()));
+                        .filteredOn(name -> !step.late.contains(name.topic()))
+                        .isSubsetOf(world.strays(broker));
                 yield operation;
             }
             case 10 -> keepingBrokers(ReassignmentGoal.evenLogDirs());
@@ -403,9 +412,11 @@ final class Operations {
     private void noBrokerHoldsMoreThan(double shares) throws Exception {
         LongSummaryStatistics bytes = new LongSummaryStatistics();
         for (int broker : World.BROKERS) {
+            Set<TopicPartition> strays = world.strays(broker);
             bytes.accept(world.logDirs(broker).values().stream()
-                    .flatMap(dir -> dir.replicaInfos().values().stream())
-                    .mapToLong(ReplicaInfo::size)
+                    .flatMap(dir -> dir.replicaInfos().entrySet().stream())
+                    .filter(replica -> !strays.contains(replica.getKey()))
+                    .mapToLong(replica -> replica.getValue().size())
                     .sum());
         }
         assertThat((double) bytes.getMax()).isLessThanOrEqualTo(shares * 1.05 * bytes.getAverage() + (1 << 20));

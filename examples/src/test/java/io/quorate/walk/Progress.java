@@ -48,10 +48,13 @@ final class Progress {
     }
 
     /** The brokers that the user is told to restart, because their copies between log dirs are stalled. */
-synchronized List<Integer> brokersToRestart() {
-return World.BROKERS.stream().filter(id -> reasons.toString().contains("then restart broker " + id)).toList(); }
+    synchronized List<Integer> brokersToRestart() {
+        return World.BROKERS.stream()
+                .filter(id -> reasons.toString().contains("then restart broker " + id))
+                .toList();
+    }
 
-/** For how long the run has had neither progress nor a reason to wait. */
+    /** For how long the run has had neither progress nor a reason to wait. */
     synchronized Duration unexplained() {
         return reasons.isEmpty() ? Duration.ofNanos(System.nanoTime() - advancedAt) : Duration.ZERO;
     }

@@ -34,8 +34,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The rules of docs/reliability.md. What the cluster is like, they learn from Kafka's own clients alone. */
 final class Rules {
-    private static final String NO_LOSS = "1. No acknowledged record, however old, and no commit is lost without consent";
-private static final String SURVIVAL = "7. No broker or log dir dies of what Quorate asked for";
+    private static final String NO_LOSS =
+            "1. No acknowledged record, however old, and no commit is lost without consent";
+    private static final String SURVIVAL = "7. No broker or log dir dies of what Quorate asked for";
     private static final String THROTTLE = ".*(throttled|log.dirs.io).*";
     private static final TopicPartition CLAIMS = new TopicPartition("__quorate_claims", 0);
 
@@ -83,9 +84,9 @@ private static final String SURVIVAL = "7. No broker or log dir dies of what Quo
         List<?> before = retention;
         retention = retention();
         rule(NO_LOSS, retention.equals(before) ? inUse.oldRecords()::assertPresent : inUse.oldRecords()::assertKept);
-}
+    }
 
-/** All that decides whether the old records stay: their brokers, and the brokers' configs and release. */
+    /** All that decides whether the old records stay: their brokers, and the brokers' configs and release. */
     private List<?> retention() throws Exception {
         Map<String, String> configs = world.configs();
         configs.keySet().removeIf(key -> !Character.isDigit(key.charAt(0)) || key.endsWith(Restarts.SETTING));

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.walk;
 
+import io.quorate.architecture.Await;
+import io.quorate.testkit.fault.Recovery;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 
 /** What is known about one step of a walk: its choices, the cluster before it, what was asked for, and its story. */
 final class Step {
@@ -62,6 +66,21 @@ final class Step {
     /** A topic of the walk that nobody else changes or deletes in this step, so that goals do not contradict each other. */
     String takeTopic() {
         return unused.remove();
+    }
+
+    /** Restarts a broker by hand, as a remedy asks, and deletes the directories of some partitions while it is stopped. */
+    void restart(int broker, Set<TopicPartition> strays) throws Exception {
+        tell("restarting broker " + broker + " without " + strays);
+        processes.remove(broker);
+        world.cluster.stop(broker);
+        for (Path dir : world.cluster.node(broker).logDirs()) {
+            for (TopicPartition stray : strays) {
+                Utils.delete(dir.resolve(stray.toString()).toFile());
+            }
+        }
+        world.cluster.start(broker);
+        processes.put(broker, world.cluster.node(broker).pid());
+        Recovery.of(world.cluster).await(Await.LIMIT);
     }
 
     <T> List<T> shuffled(Collection<T> values) {

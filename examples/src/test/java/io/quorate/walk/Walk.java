@@ -102,7 +102,7 @@ public final class Walk {
 
     private void step(Random random) throws Exception {
         story.clear();
-inUse.slowDown(8);
+        inUse.slowDown(8);
         Producer<byte[], byte[]> producer = world.producer();
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
         try {
@@ -126,15 +126,21 @@ inUse.slowDown(8);
             act(attempts, events, threads);
             judge(step, attempts, events);
             traffic.cancel(false);
-inUse.slowDown(1);
-step.tell("checking");
-            Future<?> reading = threads.submit(() -> { rules.nothingIsLost(); return true; });
-rules.nothingStays(step, events.failsANode());
-rules.oldRecordsAreKept();
-rules.healthAgrees(first, producer);
-reading.get();
-rules.everyBrokerIsWhole(step);
-if (Boolean.getBoolean("walk.story")) { step.tell("done"); story.forEach(System.out::println); }
+            inUse.slowDown(1);
+            step.tell("checking");
+            Future<?> reading = threads.submit(() -> {
+                rules.nothingIsLost();
+                return true;
+            });
+            rules.nothingStays(step, events.failsANode());
+            rules.oldRecordsAreKept();
+            rules.healthAgrees(first, producer);
+            reading.get();
+            rules.everyBrokerIsWhole(step);
+            if (Boolean.getBoolean("walk.story")) {
+                step.tell("done");
+                story.forEach(System.out::println);
+            }
         } finally {
             threads.shutdownNow();
             producer.close(Duration.ZERO);

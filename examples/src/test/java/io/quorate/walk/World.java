@@ -188,6 +188,16 @@ final class World implements AutoCloseable {
                 admin.describeLogDirs(List.of(broker)).allDescriptions().get().getOrDefault(broker, Map.of()));
     }
 
+    /** With ZooKeeper, a broker keeps a replica that left while it was offline, and before Kafka 3.4.1 also a cancelled copy. */
+    Set<TopicPartition> strays(int broker) throws Exception {
+        Map<TopicPartition, List<Integer>> assigned = replicas();
+        return logDirs(broker).values().stream()
+                .flatMap(dir -> dir.replicaInfos().keySet().stream())
+                .filter(name -> choice.zooKeeper()
+                        && !assigned.getOrDefault(name, List.of()).contains(broker))
+                .collect(Collectors.toSet());
+    }
+
     /** The partitions that are being copied between brokers or log dirs. */
     Set<TopicPartition> moving() throws Exception {
         Set<TopicPartition> all = new HashSet<>();
@@ -258,8 +268,10 @@ final class World implements AutoCloseable {
             QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
             end.compareAndSet(-1, quorum.highWatermark());
             // After an upgrade to 3.9, an observer is also listed without its directory id for a while.
-assertThat(Stream.concat(quorum.voters().stream(), quorum.observers().stream()))
-                    .filteredOn(node -> node.logEndOffset() > end.get()).map(QuorumInfo.ReplicaState::replicaId).containsAll(BROKERS);
+            assertThat(Stream.concat(quorum.voters().stream(), quorum.observers().stream()))
+                    .filteredOn(node -> node.logEndOffset() > end.get())
+                    .map(QuorumInfo.ReplicaState::replicaId)
+                    .containsAll(BROKERS);
             // A broker answers from what it has applied, not fetched. It reports that offset as the epoch of its
             // features.
             for (int broker : BROKERS) {

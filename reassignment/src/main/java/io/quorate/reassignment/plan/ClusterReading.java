@@ -12,6 +12,7 @@ import io.quorate.internal.ClaimWarning;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
+import io.quorate.reassignment.plan.internal.bugs.StrayReplicas;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
@@ -153,6 +154,7 @@ final class ClusterReading {
         }
         if (problems.isEmpty()) {
             warnings.addAll(KafkaBugWarnings.of(plan, state));
+            StrayReplicas.warning(plan.moves(), state).ifPresent(warnings::add);
             return elected.withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());

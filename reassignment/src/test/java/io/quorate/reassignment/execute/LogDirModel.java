@@ -27,6 +27,9 @@ final class LogDirModel {
     /** The bytes that other files take, by disk, such as {@code 3/data}. The free space of these disks follows what they hold. */
     final Map<String, Long> otherFiles = new HashMap<>();
 
+    /** What every broker has on disk without being assigned to it. */
+    final Map<TopicPartition, Long> strays = new HashMap<>();
+
     long total = 1L << 41;
 
     private Optional<Runnable> copier = Optional.empty();
@@ -99,7 +102,7 @@ final class LogDirModel {
         copier.ifPresent(Runnable::run);
         Map<Integer, List<LogDir>> dirs = new HashMap<>();
         for (int node : online) {
-            Map<TopicPartition, Long> sizes = new HashMap<>();
+            Map<TopicPartition, Long> sizes = new HashMap<>(strays);
             partitions.forEach((name, partition) -> {
                 if (partition.copied.containsKey(node)) {
                     sizes.put(name, partition.copied.get(node));

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,35 @@ class MeasuredGoalsTest {
 
         assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
         assertThat(result.describe()).contains("including late-0. Do not remove its disk", "too full");
+    }
+
+    @Test
+    void aStrayCopyIsNamedAndDoesNotHoldUpALogDir() {
+        cluster.topic("moved", 1, List.of(List.of(2)));
+        cluster.logDirs.strays.putAll(Map.of(new TopicPartition("moved", 0), 1L, new TopicPartition("deleted", 0), 1L));
+
+        ReassignmentResult result = rig.run(cluster, emptying());
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(result.describe()).contains("stray copies", "moved-0", "deleted-0");
+    }
+
+    @Test
+    void aReplicaThatTheMetadataShowsLateIsNoStray() {
+        ReassignmentPlan plan = emptying();
+        cluster.logDirs.strays.put(new TopicPartition("late", 0), 1L);
+        AtomicInteger calls = new AtomicInteger();
+        cluster.under(() -> {
+            if (!cluster.logDirs.moves().isEmpty()
+                    && cluster.throttles.set().isEmpty()
+                    && calls.incrementAndGet() == 20) {
+                cluster.topic("late", 1, List.of(List.of(1)));
+            }
+            return CallFault.none();
+        });
+
+        assertThat(rig.run(cluster, plan).describe()).startsWith("COMPLETED").doesNotContain("stray");
+        assertThat(cluster.logDirs.moves()).contains(new LogDirMove("late", 0, 1, "/other"));
     }
 
     @Test

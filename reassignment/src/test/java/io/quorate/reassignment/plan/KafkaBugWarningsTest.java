@@ -8,12 +8,14 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
+import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.VersionRange;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +110,38 @@ class KafkaBugWarningsTest {
                     .isEqualTo(bugs(warned));
             assertThat(bugs(StoredPlan.restore(warned.toJson(), upgraded))).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other, broker, 1",
+        "other, disk, 1",
+        "other, nothing, 0",
+        "process.roles, broker, 0",
+        "process.roles, disk, 0"
+    })
+    void onlyOfflineReplicasStayOnDiskAndOnlyWithZooKeeper(String key, String failed, int warnings) {
+        ConfigSet configs = new ConfigSet(Map.of(
+                PROTOCOL,
+                new ConfigValue("3.5-IV2", Source.DEFAULT),
+                key,
+                new ConfigValue("broker", Source.STATIC_BROKER)));
+        ClusterState state = States.withTopic(States.cluster(1, 2, 3), "orders", List.of(1, 2)).toBuilder()
+                .brokerConfigs(Observed.present(Map.of(1, configs, 2, configs, 3, configs)))
+                .build();
+        if (failed.equals("broker")) {
+            state = States.fence(state, 2);
+        } else if (failed.equals("disk")) {
+            state = States.withLogDirs(
+                    state,
+                    2,
+                    new LogDir("/first", Optional.of("I/O error"), Optional.empty(), Map.of()),
+                    States.dir("/second", 1L << 30));
+        }
+
+        assertThat(bugs(ReassignmentPlanner.plan(state, ReassignmentRequest.of(ReassignmentGoal.decommission(2)))))
+                .hasSize(warnings)
+                .allMatch(text -> text.contains("that leave broker 2 stay on disk"));
     }
 
     /** The only replica is in the first log dir of broker 1. */

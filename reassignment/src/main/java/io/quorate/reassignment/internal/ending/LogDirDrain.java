@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
@@ -79,6 +80,14 @@ public record LogDirDrain(
                                     : "; it is not cordoned, so it can receive new ones until it is removed")));
         }
 
+        if (left.stream().noneMatch(partition -> isAssigned(partition, state))) {
+            // The metadata may lag behind a new replica, so only the last round decides that they are strays.
+            return new Round(
+                    true,
+                    false,
+                    List.of(hosts + ", including stray copies that are not assigned to that broker: "
+                            + Leftovers.names(left) + ". They can be deleted while it is stopped."));
+        }
         // The planner counts a replica that is leaving the broker as gone.
         new OtherReassignments(
                         context, found -> found.removing().contains(goal.broker()) && left.contains(found.partition()))
@@ -120,6 +129,12 @@ public record LogDirDrain(
 
     private List<LogDir> logDirs(ClusterState state) {
         return state.logDirs().orElse(Map.of()).getOrDefault(goal.broker(), List.of());
+    }
+
+    private boolean isAssigned(TopicPartition name, ClusterState state) {
+        return Ongoing.partition(state, name)
+                .filter(partition -> partition.replicas().contains(goal.broker()))
+                .isPresent();
     }
 
     private boolean isCovered(TopicPartition name) {
