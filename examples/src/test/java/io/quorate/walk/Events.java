@@ -59,7 +59,7 @@ final class Events {
     private Future<?> repaired = CompletableFuture.completedFuture(true);
 
     /** Chooses none in a third of the steps, and otherwise one or two. One node fails at most, so Kafka itself loses nothing. */
-    Events(Step step, Operation<?> operation, boolean hasRun, boolean moves) {
+    Events(Step step, Operation<?> operation, boolean hasRun, boolean moves) throws Exception {
         this.operation = operation;
         this.step = step;
         this.world = step.world;
@@ -87,18 +87,21 @@ final class Events {
      * A disk fills only where Quorate can know: brokers report their space from Kafka 3.3, and a running copy of the walk would end
      * before the next poll. No other client may copy to it.
      */
-    private void chooseDiskEvent() {
+    private void chooseDiskEvent() throws Exception {
         if (operation.cause.isPresent() && operation.lacking.isEmpty()) {
             chosen.clear();
             chosen.put(operation.cause.get(), Moment.BEFORE_THE_PLAN);
-        } else if (world.release.isAtLeast(3, 3) && step.random.nextInt(3) == 0) {
+        } else if (world.release.isAtLeast(3, 3) && step.random.nextInt(8) < (couldFillADisk() ? 6 : 1)) {
             chosen.keySet().retainAll(EnumSet.of(Event.CANCEL, Event.TOOL_ENDS));
             chosen.put(
-                    Event.DISK_FILLS, step.random.nextInt(3) == 0 ? Moment.BEFORE_THE_PLAN : Moment.BEFORE_THE_START);
+                    Event.DISK_FILLS, step.random.nextInt(4) == 0 ? Moment.BEFORE_THE_PLAN : Moment.BEFORE_THE_START);
         }
     }
 
-    Map<Event, Moment> chosen() {
+    private boolean couldFillADisk() throws Exception {
+return operation.plan.get() instanceof ReassignmentPlan plan && logDirs().stream().anyMatch(dir -> copiesTo(dir, plan) >= 2); }
+
+Map<Event, Moment> chosen() {
         return chosen;
     }
 
@@ -204,16 +207,13 @@ final class Events {
         repairLater(disk::removeFiller);
     }
 
-    private static long copiesTo(LogDir dir, ReassignmentPlan plan) {
-        return plan.moves().stream()
-                        .filter(move -> move.adding().contains(dir.broker()))
-                        .count()
-                + plan.logDirMoves().stream()
-                        .filter(move -> move.logDir().equals(dir.path()))
-                        .count();
-    }
+    /** The large replicas that a log dir can expect: those that the plan puts there, or half of its broker's. */
+private static long copiesTo(LogDir dir, ReassignmentPlan plan) {
+long toBroker = plan.moves().stream().filter(move -> move.partition().topic().startsWith(World.OWN) && move.adding().contains(dir.broker())).count();
+long named = plan.logDirMoves().stream().filter(move -> move.topic().startsWith(World.OWN) && move.logDir().equals(dir.path())).count();
+return Math.max(named, toBroker / 2); }
 
-    /** Those of the brokers that no operation restarts. */
+/** Those of the brokers that no operation restarts. */
     private List<LogDir> logDirs() throws Exception {
         List<LogDir> all = new ArrayList<>();
         for (int broker : World.BROKERS) {
@@ -231,7 +231,7 @@ final class Events {
      * with the operations, because it would then test only Kafka.
      */
     private synchronized void repairLater(Await.Assertion repair) {
-        long seconds = step.random.nextInt(6) == 0 || isCause() ? 42 : 2L + step.random.nextInt(8);
+        long seconds = step.random.nextInt(6) == 0 || isCause() ? 42 : (failsANode() ? 2L : 8L) + step.random.nextInt(8);
         broken = true;
         FutureTask<Boolean> task = new FutureTask<>(() -> {
             boolean early = workEnded.await(seconds, TimeUnit.SECONDS);
