@@ -238,7 +238,7 @@ return Math.max(named, toBroker / 2); }
             synchronized (this) {
                 broken = false;
             }
-            repair.check();
+            try { repair.check(); } catch (RuntimeException e) { step.failedStart = Optional.of(e + ": " + e.getCause()); throw e; }
             step.tell("repaired");
             return early;
         });

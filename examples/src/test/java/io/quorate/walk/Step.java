@@ -41,7 +41,10 @@ final class Step {
     /** The process of each broker, except one that an event kills. */
     final Map<Integer, OptionalLong> processes = new ConcurrentHashMap<>();
 
-    final boolean lateBrokerDeletes;
+    /** Why a broker did not start after an event. */
+volatile Optional<String> failedStart = Optional.empty();
+
+final boolean lateBrokerDeletes;
     /** The log dir that an event has filled or failed. */
     volatile Optional<LogDir> troubled = Optional.empty();
 
