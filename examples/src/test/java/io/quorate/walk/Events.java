@@ -99,9 +99,11 @@ final class Events {
     }
 
     private boolean couldFillADisk() throws Exception {
-return operation.plan.get() instanceof ReassignmentPlan plan && logDirs().stream().anyMatch(dir -> copiesTo(dir, plan) >= 2); }
+        return operation.plan.get() instanceof ReassignmentPlan plan
+                && logDirs().stream().anyMatch(dir -> copiesTo(dir, plan) >= 2);
+    }
 
-Map<Event, Moment> chosen() {
+    Map<Event, Moment> chosen() {
         return chosen;
     }
 
@@ -208,12 +210,19 @@ Map<Event, Moment> chosen() {
     }
 
     /** The large replicas that a log dir can expect: those that the plan puts there, or half of its broker's. */
-private static long copiesTo(LogDir dir, ReassignmentPlan plan) {
-long toBroker = plan.moves().stream().filter(move -> move.partition().topic().startsWith(World.OWN) && move.adding().contains(dir.broker())).count();
-long named = plan.logDirMoves().stream().filter(move -> move.topic().startsWith(World.OWN) && move.logDir().equals(dir.path())).count();
-return Math.max(named, toBroker / 2); }
+    private static long copiesTo(LogDir dir, ReassignmentPlan plan) {
+        long toBroker = plan.moves().stream()
+                .filter(move -> move.partition().topic().startsWith(World.OWN)
+                        && move.adding().contains(dir.broker()))
+                .count();
+        long named = plan.logDirMoves().stream()
+                .filter(move ->
+                        move.topic().startsWith(World.OWN) && move.logDir().equals(dir.path()))
+                .count();
+        return Math.max(named, toBroker / 2);
+    }
 
-/** Those of the brokers that no operation restarts. */
+    /** Those of the brokers that no operation restarts. */
     private List<LogDir> logDirs() throws Exception {
         List<LogDir> all = new ArrayList<>();
         for (int broker : World.BROKERS) {
@@ -231,14 +240,20 @@ return Math.max(named, toBroker / 2); }
      * with the operations, because it would then test only Kafka.
      */
     private synchronized void repairLater(Await.Assertion repair) {
-        long seconds = step.random.nextInt(6) == 0 || isCause() ? 42 : (failsANode() ? 2L : 8L) + step.random.nextInt(8);
+        long seconds =
+                step.random.nextInt(6) == 0 || isCause() ? 42 : (failsANode() ? 2L : 8L) + step.random.nextInt(8);
         broken = true;
         FutureTask<Boolean> task = new FutureTask<>(() -> {
             boolean early = workEnded.await(seconds, TimeUnit.SECONDS);
             synchronized (this) {
                 broken = false;
             }
-            try { repair.check(); } catch (RuntimeException e) { step.failedStart = Optional.of(e + ": " + e.getCause()); throw e; }
+            try {
+                repair.check();
+            } catch (RuntimeException e) {
+                step.failedStart = Optional.of(e + ": " + e.getCause());
+                throw e;
+            }
             step.tell("repaired");
             return early;
         });

@@ -255,7 +255,7 @@ final class Rules {
     /** Asks only the operating system, so it also works during a fault. */
     static void noBrokerDies(Step step) throws Exception {
         rule(SURVIVAL, () -> {
-assertThat(step.failedStart).isEmpty();
+            assertThat(step.failedStart).isEmpty();
             for (int broker : World.BROKERS) {
                 OptionalLong now = step.world.cluster.node(broker).pid();
                 if (!step.restarting.contains(broker)) {

@@ -42,9 +42,9 @@ final class Step {
     final Map<Integer, OptionalLong> processes = new ConcurrentHashMap<>();
 
     /** Why a broker did not start after an event. */
-volatile Optional<String> failedStart = Optional.empty();
+    volatile Optional<String> failedStart = Optional.empty();
 
-final boolean lateBrokerDeletes;
+    final boolean lateBrokerDeletes;
     /** The log dir that an event has filled or failed. */
     volatile Optional<LogDir> troubled = Optional.empty();
 

@@ -29,9 +29,9 @@ final class AdminThrottleGateway implements ThrottleGateway {
             Set.of(LEADER_REPLICAS, FOLLOWER_REPLICAS, LEADER_RATE, FOLLOWER_RATE, LOG_DIR_RATE);
 
     private final AdminCalls calls;
-private final ConfigCalls configs;
+    private final ConfigCalls configs;
     private final Consumer<String> warnings;
-private volatile boolean isKRaft;
+    private volatile boolean isKRaft;
 
     AdminThrottleGateway(Admin admin, Duration callTimeout) {
         this(new AdminCalls(admin, callTimeout), logged -> {});
@@ -39,7 +39,7 @@ private volatile boolean isKRaft;
 
     private AdminThrottleGateway(AdminCalls calls, Consumer<String> warnings) {
         this.calls = calls;
-this.configs = calls.configs();
+        this.configs = calls.configs();
         this.warnings = warnings;
     }
 
@@ -80,34 +80,46 @@ this.configs = calls.configs();
      * With ZooKeeper, lists are read and set whole. Before Kafka 3.3.2, appending to an empty list leaves a leading comma, with which
      * brokers ignore the throttle and cannot start. The read is current, because brokers take a topic's configs from ZooKeeper.
      */
-@Override
-public Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes) {
-List<ConfigResource> lists = changes.entrySet().stream().filter(entry -> entry.getValue().values().stream().anyMatch(AdminThrottleGateway::editsList)).map(Map.Entry::getKey).toList();
-if (lists.isEmpty() || isKRaft()) { return write(changes); }
-Reading current = read(lists);
-Map<ConfigResource, Map<String, ConfigChange>> whole = new LinkedHashMap<>(changes);
-whole.keySet().removeAll(current.failed().keySet());
-current.found().forEach((topic, values) -> {
-Map<String, ConfigChange> sets = new HashMap<>(changes.getOrDefault(topic, Map.of()));
-sets.replaceAll((key, change) -> ConfigChange.to(change.appliedTo(Optional.ofNullable(values.get(key)))));
-whole.put(topic, sets);
-});
-Map<ConfigResource, KafkaException> failed = new HashMap<>(current.failed());
-failed.putAll(write(whole));
-return failed;
-}
+    @Override
+    public Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes) {
+        List<ConfigResource> lists = changes.entrySet().stream()
+                .filter(entry -> entry.getValue().values().stream().anyMatch(AdminThrottleGateway::editsList))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (lists.isEmpty() || isKRaft()) {
+            return write(changes);
+        }
+        Reading current = read(lists);
+        Map<ConfigResource, Map<String, ConfigChange>> whole = new LinkedHashMap<>(changes);
+        whole.keySet().removeAll(current.failed().keySet());
+        current.found().forEach((topic, values) -> {
+            Map<String, ConfigChange> sets = new HashMap<>(changes.getOrDefault(topic, Map.of()));
+            sets.replaceAll((key, change) -> ConfigChange.to(change.appliedTo(Optional.ofNullable(values.get(key)))));
+            whole.put(topic, sets);
+        });
+        Map<ConfigResource, KafkaException> failed = new HashMap<>(current.failed());
+        failed.putAll(write(whole));
+        return failed;
+    }
 
-private static boolean editsList(ConfigChange change) { return change.kind() == ConfigChange.Kind.APPEND || change.kind() == ConfigChange.Kind.SUBTRACT; }
+    private static boolean editsList(ConfigChange change) {
+        return change.kind() == ConfigChange.Kind.APPEND || change.kind() == ConfigChange.Kind.SUBTRACT;
+    }
 
-/** False without an answer, because every release accepts a whole list. */
-private boolean isKRaft() {
-if (!isKRaft) {
-isKRaft = calls.cluster().features().observed("features").value().filter(features -> features.finalizedFeatures().containsKey("metadata.version")).isPresent();
-}
-return isKRaft;
-}
+    /** False without an answer, because every release accepts a whole list. */
+    private boolean isKRaft() {
+        if (!isKRaft) {
+            isKRaft = calls.cluster()
+                    .features()
+                    .observed("features")
+                    .value()
+                    .filter(features -> features.finalizedFeatures().containsKey("metadata.version"))
+                    .isPresent();
+        }
+        return isKRaft;
+    }
 
-private Map<ConfigResource, KafkaException> write(Map<ConfigResource, Map<String, ConfigChange>> changes) {
+    private Map<ConfigResource, KafkaException> write(Map<ConfigResource, Map<String, ConfigChange>> changes) {
         changes.forEach(AdminThrottleGateway::refuseLongValues);
         // Brokers come last, so that one that is down holds up no batch of topics.
         Map<ConfigResource, Collection<AlterConfigOp>> request = new LinkedHashMap<>();

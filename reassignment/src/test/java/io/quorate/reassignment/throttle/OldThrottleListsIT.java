@@ -20,9 +20,12 @@ class OldThrottleListsIT {
 
     @Test
     void aListHasNoEmptyOrRepeatedEntrySoItsBrokerStillStarts() throws Exception {
-        try (TestCluster cluster = TestCluster.builder().version("2.6.3").nodes(1).start()) {
+        try (TestCluster cluster =
+                TestCluster.builder().version("2.6.3").nodes(1).start()) {
             Admin admin = cluster.admin();
-            admin.createTopics(List.of(new NewTopic(ORDERS.name(), 2, (short) 1))).all().get();
+            admin.createTopics(List.of(new NewTopic(ORDERS.name(), 2, (short) 1)))
+                    .all()
+                    .get();
 
             assertChange(admin, ConfigChange.append(List.of("0:1")), "0:1");
             assertChange(admin, ConfigChange.append(List.of("0:1", "1:1")), "0:1,1:1");
@@ -35,7 +38,10 @@ class OldThrottleListsIT {
     }
 
     private static void assertChange(Admin admin, ConfigChange change, String expected) throws Exception {
-        assertThat(ThrottleGateway.using(admin, Duration.ofSeconds(30)).alter(Map.of(ORDERS, Map.of(KEY, change)))).isEmpty();
-        assertThat(admin.describeConfigs(List.of(ORDERS)).all().get().values()).map(config -> config.get(KEY).value()).containsExactly(expected);
+        assertThat(ThrottleGateway.using(admin, Duration.ofSeconds(30)).alter(Map.of(ORDERS, Map.of(KEY, change))))
+                .isEmpty();
+        assertThat(admin.describeConfigs(List.of(ORDERS)).all().get().values())
+                .map(config -> config.get(KEY).value())
+                .containsExactly(expected);
     }
 }
