@@ -226,9 +226,12 @@ final class World implements AutoCloseable {
 
     /** Whether the late broker would delete the old records. A dynamic retention overrides its file. */
     boolean lateBrokerDeletes(Map<String, String> configs) {
-        long inFile = Duration.ofHours(choice.retentionHours()).toMillis();
-        String millis = configs.getOrDefault(ClusterChoice.LATE_BROKER + " log.retention.ms", String.valueOf(inFile));
-        return Duration.ofMillis(Long.parseLong(millis)).toDays() <= 10;
+        // A broker that is applying a value reports its source first.
+        String millis = configs.getOrDefault(ClusterChoice.LATE_BROKER + " log.retention.ms", "null");
+        Duration retention = millis.equals("null")
+                ? Duration.ofHours(choice.retentionHours())
+                : Duration.ofMillis(Long.parseLong(millis));
+        return retention.toDays() <= 10;
     }
 
     void alterBroker(int broker, AlterConfigOp.OpType type, String key, String value) throws Exception {
