@@ -9,6 +9,7 @@ import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
 import io.quorate.fixture.ClusterInUse;
+import io.quorate.fixture.SmallDisks;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetTarget;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -293,6 +294,9 @@ final class Operations {
         if (step.lateBrokerDeletes && step.random.nextInt(4) == 0) {
             return empty(ReassignmentGoal.replaceBroker(1, ClusterChoice.LATE_BROKER), 1);
         }
+        if (!world.disks.isEmpty() && world.release.isAtLeast(3, 3) && step.random.nextInt(4) == 0) {
+            return emptyFullestLogDir();
+        }
         return switch (step.random.nextInt(world.disks.isEmpty() ? 17 : 19)) {
             case 0, 1 -> empty(ReassignmentGoal.decommission(broker), broker);
             case 2 ->
@@ -338,17 +342,7 @@ final class Operations {
                 atRest(
                         ReassignmentGoal.repairRacks(),
                         () -> assertThat(world.replicas().values()).allMatch(World::isSpread));
-            case 9 -> {
-                String dir = step.any(world.logDirs(broker).keySet());
-                var operation = move(ReassignmentGoal.emptyLogDir(broker, dir));
-                operation.goal = () -> assertThat(
-                                Objects.requireNonNull(world.logDirs(broker).get(dir))
-                                        .replicaInfos()
-                                        .keySet())
-                        .filteredOn(name -> !step.late.contains(name.topic()))
-                        .isSubsetOf(world.strays(broker));
-                yield operation;
-            }
+            case 9 -> emptyLogDir(broker, step.any(world.logDirs(broker).keySet()));
             case 10 -> keepingBrokers(ReassignmentGoal.evenLogDirs());
             // The only broker of a rack has every partition with three replicas, so it may not get below that.
             case 11 -> atRest(ReassignmentGoal.relieveBrokers(1.5), () -> noBrokerHoldsMoreThan(1.5));
@@ -361,6 +355,28 @@ final class Operations {
                                 info.replicas().size() > 1 && info.leader().id() == broker));
             default -> makeDurable();
         };
+    }
+
+    private Operation<?> emptyLogDir(int broker, String dir) {
+        var operation = move(ReassignmentGoal.emptyLogDir(broker, dir));
+        operation.goal = () -> assertThat(
+                        Objects.requireNonNull(world.logDirs(broker).get(dir))
+                                .replicaInfos()
+                                .keySet())
+                .filteredOn(name -> !step.late.contains(name.topic()))
+                .isSubsetOf(world.strays(broker));
+        return operation;
+    }
+
+    /** Sends as much as possible to one disk. */
+    private Operation<?> emptyFullestLogDir() {
+        Path dir = Collections.max(world.disks.values(), Comparator.comparingDouble(SmallDisks.Disk::usage))
+                .path();
+        int broker = World.BROKERS.stream()
+                .filter(id -> world.cluster.node(id).logDirs().contains(dir))
+                .findFirst()
+                .orElseThrow();
+        return emptyLogDir(broker, dir.toString());
     }
 
     private Operation<?> relieveDisks() {
