@@ -381,7 +381,8 @@ final class Operations {
 
     private Operation<?> relieveDisks() {
         var operation = after(Event.DISK_FILLS, ReassignmentGoal.relieveDisks(world.disks.isEmpty() ? 0.99 : 0.95));
-        operation.relief = () -> assertThat(world.disks.values()).allMatch(disk -> disk.usage() < 0.96);
+        // The goal tolerates half of what its limit leaves free. The disk was 98 % full.
+        operation.relief = () -> assertThat(world.disks.values()).allMatch(disk -> disk.usage() <= 0.975);
         operation.needs(world, 3, 3);
         return operation;
     }
