@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.walk;
 
+import io.quorate.architecture.Await;
+import io.quorate.testkit.fault.Recovery;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,10 +13,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 
 /** What is known about one step of a walk: its choices, the cluster before it, what was asked for, and its story. */
 final class Step {
@@ -32,6 +38,18 @@ final class Step {
     final Set<Integer> staying = new HashSet<>(World.BROKERS);
 
     final Set<Integer> restarting = new HashSet<>();
+    /** The process of each broker, except one that an event kills. */
+    final Map<Integer, OptionalLong> processes = new ConcurrentHashMap<>();
+
+    /** Why a broker did not start after an event. */
+    volatile Optional<String> failedStart = Optional.empty();
+
+    final boolean lateBrokerDeletes;
+    /** The log dir that an event has filled or failed. */
+    volatile Optional<LogDir> troubled = Optional.empty();
+
+    /** A log dir with its replicas, when it was read. */
+    record LogDir(int broker, String path, Set<TopicPartition> replicas) {}
 
     private final Deque<String> unused;
     private final List<String> story;
@@ -43,12 +61,29 @@ final class Step {
         this.story = story;
         replicas = world.replicas();
         configs = world.configs();
+        lateBrokerDeletes = world.lateBrokerDeletes(configs);
+        World.BROKERS.forEach(id -> processes.put(id, world.cluster.node(id).pid()));
         unused = new ArrayDeque<>(shuffled(world.ownTopics()));
     }
 
     /** A topic of the walk that nobody else changes or deletes in this step, so that goals do not contradict each other. */
     String takeTopic() {
         return unused.remove();
+    }
+
+    /** Restarts a broker by hand, as a remedy asks, and deletes the directories of some partitions while it is stopped. */
+    void restart(int broker, Set<TopicPartition> strays) throws Exception {
+        tell("restarting broker " + broker + " without " + strays);
+        processes.remove(broker);
+        world.cluster.stop(broker);
+        for (Path dir : world.cluster.node(broker).logDirs()) {
+            for (TopicPartition stray : strays) {
+                Utils.delete(dir.resolve(stray.toString()).toFile());
+            }
+        }
+        world.cluster.start(broker);
+        processes.put(broker, world.cluster.node(broker).pid());
+        Recovery.of(world.cluster).await(Await.LIMIT);
     }
 
     <T> List<T> shuffled(Collection<T> values) {
