@@ -114,6 +114,7 @@ final class TopicsBeforeClients implements BeanPostProcessor, SmartInitializingS
             beans.getBean(Connections.class)
                     .check(
                             source,
+                            properties.startup().timeout(),
                             (topics, timeout) -> topics.ensure(
                                     TopicPolicies.builder().clusterId(id).build(), Mode.VALIDATE, timeout));
         } catch (UnreachableException e) {
