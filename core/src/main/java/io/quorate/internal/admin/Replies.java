@@ -221,9 +221,7 @@ public final class Replies<K, V> {
 
     /** Twice the timeout: describeTopics makes two requests, each with the whole of it. */
     private Duration patience() {
-        return clientIsDead
-                ? Duration.ZERO
-                : deadline.cap(timeout.multipliedBy(2).plus(GRACE));
+        return clientIsDead ? Duration.ZERO : timeout.multipliedBy(2).plus(GRACE);
     }
 
     private V valueOf(KafkaFuture<V> future)
@@ -231,9 +229,9 @@ public final class Replies<K, V> {
         Deadline patience = Deadline.after(patience());
         while (hopeless.isEmpty()) {
             try {
-                return future.get(patience.cap(TICK).toMillis(), TimeUnit.MILLISECONDS);
+                return future.get(deadline.cap(patience.cap(TICK)).toMillis(), TimeUnit.MILLISECONDS);
             } catch (java.util.concurrent.TimeoutException e) {
-                if (patience.hasPassed()) {
+                if (patience.hasPassed() || deadline.hasPassed()) {
                     throw e;
                 }
                 hopeless = connection.flatMap(AdminConnection::hopeless);
