@@ -55,8 +55,9 @@ class OlderConfigTypesIT {
 
             upgrade(cluster, 2);
             ClusterBackup mixed = quorate.backup();
-            assertThat(mixed.isComplete()).isFalse();
-            assertThat(mixed.gaps()).anyMatch(gap -> gap.describe().contains("after the upgrade"));
+            assertThat(mixed.isComplete()).isTrue();
+            assertThat(mixed.configs(ConfigScope.GROUP).gaps())
+                    .anyMatch(gap -> gap.describe().contains("on every broker"));
             assertNotAsked(cluster);
 
             upgrade(cluster, 1);

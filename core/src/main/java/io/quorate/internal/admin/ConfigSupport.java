@@ -34,13 +34,13 @@ record ConfigSupport(String release, int level) {
                     .filter(UnsupportedVersionException.class::isInstance)
                     .map(error -> new UnsupportedVersionException(need));
         }
-        if (ofEachBroker(calls).stream()
-                .flatMap(reply -> reply.observed(FEATURE).value().stream())
-                .anyMatch(other -> isIn(other) != isIn(any))) {
-            // The client chooses the broker. The configs may exist, so a backup without them must be partial.
-            return Optional.of(new KafkaException(need + " on every broker; read them after the upgrade"));
-        }
-        return isIn(any) ? Optional.empty() : Optional.of(new UnsupportedVersionException(need));
+        // The client chooses the broker, so the cluster has these configs only when every broker has them.
+        return isIn(any)
+                        && ofEachBroker(calls).stream()
+                                .flatMap(reply -> reply.observed(FEATURE).value().stream())
+                                .allMatch(this::isIn)
+                ? Optional.empty()
+                : Optional.of(new UnsupportedVersionException(need + " on every broker"));
     }
 
     private static List<Reply<FeatureMetadata>> ofEachBroker(AdminCalls calls) {
