@@ -128,7 +128,7 @@ final class PreStopCheck {
         try {
             ClusterState state = minIsr.lowered(context.gateway().observe());
             ClusterIdCheck.haltIfOther(context.plan(), state);
-            Poll poll = withSignsOfLife(judge(state, roll, done), state);
+            Poll poll = withProbes(judge(state, roll, done), state);
             // Only the gaps that keep the gate closed: the policy may not need the others.
             Set<GateReason> reasons = Set.copyOf(poll.next().verdict().reasons());
             RunStoppedException.ifDenied(
@@ -143,11 +143,25 @@ final class PreStopCheck {
         }
     }
 
-    private Poll withSignsOfLife(Poll poll, ClusterState state) {
-        List<GateReason> silent = poll.isOpen() ? new SignsOfLife(context, state, poll.nodes()).missing() : List.of();
-        return silent.isEmpty()
+    private Poll withProbes(Poll poll, ClusterState state) {
+        List<GateReason> reasons = poll.isOpen() ? probe(state, poll.nodes()) : List.of();
+        return reasons.isEmpty()
                 ? poll
-                : new Poll(new NextWave(Optional.empty(), new GateVerdict(silent)), poll.state());
+                : new Poll(new NextWave(Optional.empty(), new GateVerdict(reasons)), poll.state());
+    }
+
+    /** The reasons that the metadata does not show, so the nodes have to be asked. */
+    private List<GateReason> probe(ClusterState state, Set<Integer> nodes) {
+        List<GateReason> reasons = new ArrayList<>(new SignsOfLife(context, state, nodes).missing());
+        if (waitsForMoves()) {
+            nodes.forEach(node -> reasons.addAll(new UnfinishedCopies(context.gateway(), state).on(node)));
+        }
+        return reasons;
+    }
+
+    private boolean waitsForMoves() {
+        return !context.plan().request().overrides().containsKey(PreflightCheck.REASSIGNMENTS)
+                && context.plan().request().policy().level() != SafetyLevel.NONE;
     }
 
     private Poll judge(ClusterState state, Roll roll, Set<Integer> done) {
@@ -197,7 +211,7 @@ final class PreStopCheck {
             List<GateReason> reasons = new ArrayList<>(reassignments(state));
             reasons.addAll(gate.check(state, new TreeSet<>(nodes), Set.of()).reasons());
             if (reasons.isEmpty()) {
-                reasons.addAll(new SignsOfLife(context, state, nodes).missing());
+                reasons.addAll(probe(state, nodes));
             }
             expectedEpoch = state.quorum()
                     .value()
@@ -219,8 +233,7 @@ final class PreStopCheck {
 
     /** While replicas move, ISRs shrink and grow by themselves, so no poll at them means much. */
     private List<GateReason> reassignments(ClusterState state) {
-        if (context.plan().request().overrides().containsKey(PreflightCheck.REASSIGNMENTS)
-                || context.plan().request().policy().level() == SafetyLevel.NONE) {
+        if (!waitsForMoves()) {
             return List.of();
         }
         List<GateReason> reasons = new ArrayList<>();

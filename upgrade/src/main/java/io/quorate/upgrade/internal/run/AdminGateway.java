@@ -167,6 +167,18 @@ public final class AdminGateway implements ClusterGateway {
         return new ReplicaLag(calls).bytesBehind(brokerId, state);
     }
 
+    @Override
+    public Observed<Set<TopicPartition>> futureReplicas(int brokerId) {
+        var read = calls.replicas()
+                .logDirs(Set.of(brokerId), dirs -> dirs.values().stream()
+                        .flatMap(dir -> dir.replicaInfos().entrySet().stream())
+                        .filter(replica -> replica.getValue().isFuture())
+                        .map(Map.Entry::getKey)
+                        .toList())
+                .observed(id -> "log dirs of broker " + id);
+        return Observed.of(Set.copyOf(read.orElse(Map.of()).getOrDefault(brokerId, List.of())), read.gaps());
+    }
+
     private ClusterObserver.Builder observer() {
         return ClusterObserver.builder(calls.admin()).callTimeout(calls.callTimeout());
     }

@@ -65,6 +65,11 @@ public interface ClusterGateway {
         return OptionalLong.empty();
     }
 
+    /** The replicas that this broker is copying between its log dirs. */
+    default Observed<Set<TopicPartition>> futureReplicas(int brokerId) {
+        return Observed.of(Set.of(), List.of());
+    }
+
     /** Whether this very broker answers a request, whatever the others still say of it. A failed login is no answer. */
     boolean answers(int brokerId);
 

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.plan.GateReason;
+import io.quorate.upgrade.version.ReleaseLine;
+import io.quorate.upgrade.version.ReleaseTable;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Keeps a broker of Kafka 3.7 or 3.8 running while it copies the only in-sync replica of a partition to another log dir. After a
+ * cancelled move, the controller can have the target log dir on record too early, and the next start then promotes the incomplete copy.
+ * A replica that has an in-sync peer fetches the missing records again.
+ */
+record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
+    /** The {@code metadata.version} levels from 3.7-IV2, which records log dirs, to 3.8-IV0. */
+    private static final Set<Integer> LEVELS = Set.of(17, 18, 19, 20);
+
+    private static final ReleaseLine FIXED = new ReleaseLine(3, 9);
+
+    List<GateReason> on(int broker) {
+        int level = state.features()
+                .value()
+                .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
+                .orElse(0);
+        Set<TopicPartition> atRisk = LEVELS.contains(level) ? onlyInSyncOn(broker) : Set.of();
+        if (atRisk.isEmpty()) {
+            return List.of();
+        }
+        Observed<Set<TopicPartition>> copies = gateway.futureReplicas(broker);
+        List<GateReason> reasons = new ArrayList<>();
+        copies.gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.DENIED) // a restart must not need another ACL
+                .forEach(gap -> reasons.add(GateReason.notObserved(gap)));
+        copies.orElse(Set.of()).stream()
+                .filter(atRisk::contains)
+                .limit(10)
+                .forEach(partition -> reasons.add(new GateReason(
+                        GateReason.Kind.UNDER_REPLICATED,
+                        partition.toString(),
+                        "its only in-sync replica is moving between log dirs of broker " + broker
+                                + ". On Kafka 3.7.1 to 3.8.1, a restart during that move can lose records.",
+                        "Wait for the move to finish, or cancel it.")));
+        return reasons.isEmpty() || isFixed(broker) ? List.of() : reasons;
+    }
+
+    private Set<TopicPartition> onlyInSyncOn(int broker) {
+        Set<TopicPartition> found = new HashSet<>();
+        for (Topic topic : state.topics().orElse(Map.of()).values()) {
+            for (int index = 0; index < topic.partitionCount(); index++) {
+                if (topic.leader(index) == broker && topic.inSyncCount(index) == 1) {
+                    found.add(topic.topicPartition(index));
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean isFixed(int broker) {
+        return gateway.versions(Set.of(broker)).values().stream()
+                .flatMap(version -> version.line().stream())
+                .anyMatch(line -> line.isAtLeast(FIXED));
+    }
+}
