@@ -167,6 +167,21 @@ class FillingDiskTest {
         assertThat(cluster.logDirs.futures).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"995, INCOMPLETE", "980, COMPLETED"})
+    void aSmallCopyDoesNotTakeTheLastMegabytes(long other, Outcome outcome) {
+        ReassignmentPlan plan = toSecondDisk(1);
+        cluster.partitions.values().forEach(partition -> partition.copied.put(1, MB));
+        cluster.logDirs.copyWith(() -> {
+            cluster.logDirs.moves().addAll(cluster.logDirs.futures.keySet());
+            cluster.logDirs.futures.clear();
+        });
+        fill(SECOND_DISK, other);
+
+        assertThat(rig.run(cluster, plan).outcome()).isEqualTo(outcome);
+        assertThat(cluster.logDirs.moves()).hasSize(outcome == Outcome.COMPLETED ? 1 : 0);
+    }
+
     @Test
     void aCancellationThatKafkaRefusesIsReported() {
         ReassignmentPlan plan = toSecondDisk(1);

@@ -126,6 +126,7 @@ public final class DiskLedger {
                 one = Math.max(one, largest.getOrDefault(place, 0L));
             }
             DiskSpace space = spaceOf.apply(dir);
+            one = Math.max(one, space.minReserve());
             if (!rule.holds(space, bytes, one)) {
                 return Optional.of("log dir " + dir.path() + " of broker " + broker + " has " + Text.bytes(space.free())
                         + " free, but needs " + Text.bytes(space.needed(bytes, one)) + " for " + Text.bytes(bytes)

@@ -18,6 +18,7 @@ public final class DiskSpace {
     public static final double NEGLIGIBLE = 0.01;
 
     private static final double LOG_DIR_RESERVE = 0.03;
+    private static final long MIN_RESERVE = 16L << 20;
     private static final long UNLIMITED = Long.MAX_VALUE;
 
     private final long free;
@@ -71,6 +72,14 @@ public final class DiskSpace {
     /** The free bytes that copies need on this disk. */
     public long needed(long toCome, long largest) {
         return withReserve(toCome, Math.min(largest, maxReplicaReserve));
+    }
+
+    /**
+     * What a run leaves free however small its copies are: 16 MiB, or 2 % of a tiny disk. The size of a replica does not include its
+     * indexes and checkpoints, and a fetch can arrive between two readings.
+     */
+    public long minReserve() {
+        return Math.min(MIN_RESERVE, total / 50);
     }
 
     /** Whether a copy may start. {@code toCome} includes it. */
