@@ -13,6 +13,7 @@ import io.quorate.reassignment.internal.run.RunControl;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Takes a broker that was emptied and stopped off the books of the cluster. */
 public final class Unregistration {
@@ -45,6 +46,12 @@ public final class Unregistration {
         if (!reasons.isEmpty()) {
             throw new HaltException("unregistering broker " + broker, reasons);
         }
-        CallErrors.ignoring(AdminErrors.Kind.NOT_FOUND, () -> gateway.unregister(broker));
+        try {
+            CallErrors.ignoring(AdminErrors.Kind.NOT_FOUND, () -> gateway.unregister(broker));
+        } catch (UnsupportedVersionException e) {
+            throw new UnsupportedVersionException(
+                    "Unregistering needs KRaft. With ZooKeeper, skip this step: a stopped broker is no longer registered",
+                    e);
+        }
     }
 }
