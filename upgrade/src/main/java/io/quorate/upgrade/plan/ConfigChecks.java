@@ -6,6 +6,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
 import io.quorate.upgrade.version.ReleaseTable;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,6 +30,9 @@ final class ConfigChecks {
     private static final String MUST = "change before: ";
     private static final String SHOULD = "check before: ";
     private static final String AFTER = "after: ";
+
+    /** An empty entry or a {@code *} beside a replica. Kafka ignores trailing commas. */
+    private static final Pattern UNPARSABLE = Pattern.compile("(^|,),\\d|\\*,|,\\*");
 
     private final UpgradeSurvey survey;
     private final UpgradeRequest request;
@@ -90,6 +95,7 @@ final class ConfigChecks {
                 .filter(problem -> !Changes.keys(change(node)).contains(problem.key()))
                 .forEach(problem -> breaking.add(MUST + "node " + node + ": " + problem.message())));
         new ListenerChecks(survey.state(), changes).found().forEach(text -> breaking.add(MUST + text));
+        malformedThrottles().forEach(text -> breaking.add(MUST + text));
         EffectChecks effects = new EffectChecks(survey, restarted);
         effects.breaking().forEach(text -> breaking.add(MUST + text));
         SettingRisks risks = new SettingRisks(survey, restarted);
@@ -135,6 +141,27 @@ final class ConfigChecks {
         } else {
             findings.passed(PreflightCheck.CONFIGS, all.toArray(String[]::new));
         }
+    }
+
+    /** With ZooKeeper, Kafka stores lists such as {@code ,0:1} and {@code *,0:1}, but a starting broker fails to parse them. */
+    private List<String> malformedThrottles() {
+        List<String> found = new ArrayList<>();
+        if (survey.era() == Era.ZOOKEEPER) {
+            survey.state()
+                    .topicConfigs()
+                    .orElse(Map.of())
+                    .forEach(
+                            (topic, configs) -> Stream.of("leader", "follower")
+                                    .map(side -> side + ".replication.throttled.replicas")
+                                    .filter(key -> UNPARSABLE
+                                            .matcher(configs.value(key).orElse(""))
+                                            .find())
+                                    .forEach(
+                                            key -> found.add(
+                                                    "topic " + topic + " has a malformed " + key
+                                                            + ", with which brokers cannot start. Delete that config, for example with ThrottleJanitor")));
+        }
+        return found;
     }
 
     private static Optional<String> newDefaults(String who, Map<String, String> changes) {

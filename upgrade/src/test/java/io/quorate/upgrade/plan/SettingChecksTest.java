@@ -90,6 +90,18 @@ class SettingChecksTest {
                 .contains(severity, text);
     }
 
+    @ParameterizedTest
+    @CsvSource({"',0:1', true", "'0:1,,0:2', true", "'*,0:1', true", "'0:1,0:2,', false", "*, false", "'', false"})
+    void aMalformedThrottleListMattersOnlyWithZooKeeper(String list, boolean malformed) {
+        Sketch sketch = prepared().topicConfig("t", "leader.replication.throttled.replicas", list);
+
+        assertThat(check(sketch.survey(Era.ZOOKEEPER, "3.5.2"), to("3.9.2"))
+                        .describe()
+                        .contains("malformed"))
+                .isEqualTo(malformed);
+        assertThat(check(sketch, to("4.4.0")).describe()).doesNotContain("malformed");
+    }
+
     @Test
     void blocksAnUpgradeThatSwitchesDelegationTokensOff() {
         Sketch sketch = prepared().brokerConfig(1, "delegation.token.master.key", "[hidden]");

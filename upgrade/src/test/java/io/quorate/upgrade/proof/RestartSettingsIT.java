@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
+import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.upgrade.Upgrades;
@@ -36,17 +37,23 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the settings of a restart do to real brokers. */
 class RestartSettingsIT {
@@ -86,6 +93,43 @@ class RestartSettingsIT {
                         .get()
                         .get(ORDERS))
                 .offset();
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"2.6.3", "3.9.2"})
+    void aThrottleListWithWhichNoBrokerStartsBlocksTheRestart(String release) throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .version(release)
+                .layout(Layout.ZOOKEEPER)
+                .nodes(1)
+                .start()) {
+            writeOldRecords(cluster, 1);
+            Upgrades upgrades = upgrades(cluster, new TestClusterLifecycle(cluster));
+            UpgradeRequest restart = UpgradeRequest.restart().policy(OUTAGE).build();
+
+            alterThrottleList(cluster, OpType.SET);
+            assertThatExceptionOfType(UpgradeRefusedException.class)
+                    .isThrownBy(() -> upgrades.start(upgrades.plan(restart)))
+                    .withMessageContaining("topic orders has a malformed");
+            alterThrottleList(cluster, OpType.DELETE);
+            upgrades.start(upgrades.plan(restart)).await(Proof.ENOUGH).requireSuccess();
+
+            alterThrottleList(cluster, OpType.SET);
+            cluster.stop(1);
+            assertThatExceptionOfType(RuntimeException.class).isThrownBy(() -> cluster.start(1));
+            assertThat(cluster.node(1).logFile()).content().contains("Fatal error during KafkaServer startup");
+        }
+    }
+
+    private static void alterThrottleList(TestCluster cluster, OpType type) throws Exception {
+        ConfigEntry list = new ConfigEntry("leader.replication.throttled.replicas", ",0:1");
+        cluster.admin()
+                .incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, ORDERS.topic()),
+                        List.of(new AlterConfigOp(list, type))))
+                .all()
+                .get();
     }
 
     @Test
