@@ -220,6 +220,9 @@ final class ControllerModel implements ModelGateway {
         return all;
     }
 
+    /** What the next reads of topics return, as from a broker that lags behind. */
+    final List<Map<String, Topic>> outdated = new ArrayList<>();
+
     @Override
     public ClusterState observe(Set<Section> sections, Predicate<String> wanted) {
         return call(Map.of(), () -> {
@@ -232,7 +235,7 @@ final class ControllerModel implements ModelGateway {
                 seen.reassignments(Observed.present(ongoing()));
             }
             if (sections.contains(Section.TOPICS)) {
-                Map<String, Topic> some = new HashMap<>(known);
+                Map<String, Topic> some = new HashMap<>(outdated.isEmpty() ? known : outdated.remove(0));
                 some.keySet().removeIf(wanted.negate());
                 seen.topics(Observed.present(some));
             }

@@ -3,6 +3,7 @@ package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.observe.Section;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.internal.run.LogDirCancellation;
@@ -10,6 +11,8 @@ import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.progress.ReassignmentEvent;
+import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -30,6 +33,27 @@ class MeasuredGoalsTest {
     private final ControllerModel cluster = new ControllerModel(Rules.FROM_4_3, 1, 2, 3, 4)
             .allowingAtOnce(2)
             .topic("orders", 1, Collections.nCopies(4, List.of(1, 2)));
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leadersAreElectedAlthoughABrokerStillShowsTheOldReplicas(boolean evacuation) {
+        var before =
+                cluster.observe(Set.of(Section.TOPICS), name -> true).topics().orElseThrow();
+        ReassignmentPlan plan = evacuation
+                ? Plans.observed(cluster, ReassignmentGoal.evacuateLeadership(1))
+                : Plans.of(cluster, Map.of(new TopicPartition("orders", 0), List.of(2, 1)));
+        rig.on(event -> {
+            if (event instanceof ReassignmentEvent.PhaseChanged changed
+                    && changed.phase() == ReassignmentPhase.ELECTING_LEADERS) {
+                cluster.outdated.addAll(Collections.nCopies(3, before));
+            }
+        });
+
+        rig.run(cluster, plan).requireSuccess();
+
+        assertThat(cluster.outdated).isEmpty();
+        assertThat(cluster.partition("orders", 0).leader).isEqualTo(2);
+    }
 
     @Test
     void aLogDirAlsoLosesTheTopicsThatWereCreatedMeanwhile() {

@@ -69,7 +69,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
 
     /** Elects preferred leaders where a move has changed them. A cluster without the API elects them in its own time. */
     public void electMoved(MoveTable table) {
-        electIfSupported(moved(table));
+        electIfSupported(moved(table), table);
     }
 
     private static Set<TopicPartition> moved(MoveTable table) {
@@ -84,9 +84,9 @@ public record GoalCheck(RunContext context, List<String> facts) {
         return elections;
     }
 
-    private void electIfSupported(Set<TopicPartition> elections) {
+    private void electIfSupported(Set<TopicPartition> elections, MoveTable table) {
         try {
-            elect(elections);
+            elect(elections, table);
         } catch (KafkaException e) {
             if (AdminErrors.classify(e) != AdminErrors.Kind.UNSUPPORTED) {
                 throw e;
@@ -109,7 +109,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
         }
         Set<TopicPartition> elections = moved(table);
         if (awaitWindow(elections)) {
-            electIfSupported(elections);
+            electIfSupported(elections, table);
         }
         return true;
     }
@@ -124,7 +124,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
         if (!awaitWindow(elections)) {
             return false;
         }
-        elect(elections);
+        elect(elections, table);
         var left = context.control().retry(MAX_POLLS, () -> find(wronglyLed), Map::isEmpty);
         left.entrySet().stream()
                 .limit(MAX_FACTS)
@@ -170,7 +170,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
         return found;
     }
 
-    private void elect(Set<TopicPartition> partitions) {
+    private void elect(Set<TopicPartition> partitions, MoveTable table) {
         if (!partitions.isEmpty()) {
             // A rollback restores the leaders that there were.
             BiConsumer<ClusterState, List<TopicPartition>> check =
@@ -178,8 +178,12 @@ public record GoalCheck(RunContext context, List<String> facts) {
                             ? (state, due) -> {}
                             : context.receivers()::checkElections;
             context.reporter().enter(ReassignmentPhase.ELECTING_LEADERS);
+            Map<TopicPartition, List<Integer>> expected = new LinkedHashMap<>();
+            moved(table)
+                    .forEach(name ->
+                            expected.put(name, table.route(table.find(name)).to()));
             new LeaderElection(context.gateway(), context.control(), check)
-                    .run(partitions).stream().limit(MAX_FACTS).forEach(facts::add);
+                    .run(partitions, expected).stream().limit(MAX_FACTS).forEach(facts::add);
         }
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.Partitions;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PreferredLeaders;
 import io.quorate.observe.ClusterObservationException;
@@ -10,6 +11,7 @@ import io.quorate.reassignment.internal.run.RunControl.Stop;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -26,16 +28,25 @@ public record LeaderElection(
     /** Gives up after so many looks. */
     private static final int MOST_LOOKS = 50;
 
+    /** After this many polls, unexpected replicas are another client's change, and not outdated metadata. */
+    private static final int MAX_OUTDATED_POLLS = 15;
+
     /** Elects until none is missing. Returns a sentence for each that still is. */
     public List<String> run(Set<TopicPartition> partitions) {
+        return run(partitions, Map.of());
+    }
+
+    /** The same after a move. A broker that does not have the {@code expected} replicas yet would show no election as due. */
+    public List<String> run(Set<TopicPartition> partitions, Map<TopicPartition, List<Integer>> expected) {
+        AtomicInteger polls = new AtomicInteger();
         return control.retry(
                 "electing leaders",
                 MOST_LOOKS + partitions.size() / PreferredLeaders.MOST_AT_ONCE,
-                () -> look(partitions),
+                () -> look(partitions, polls.incrementAndGet() <= MAX_OUTDATED_POLLS ? expected : Map.of()),
                 missing -> control.requested() == Stop.DETACH ? List.of() : missing);
     }
 
-    private List<String> look(Set<TopicPartition> partitions) {
+    private List<String> look(Set<TopicPartition> partitions, Map<TopicPartition, List<Integer>> expected) {
         Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         try {
             ClusterState state = gateway.observe(Set.of(Section.TOPICS), topics::contains);
@@ -50,6 +61,9 @@ public record LeaderElection(
                 missing.add(name + " is not yet led by its preferred leader"
                         + (error == null ? "" : ": " + AdminErrors.reason(error)));
             }
+            expected.forEach((name, replicas) -> Partitions.find(state, name)
+                    .filter(seen -> !seen.replicas().equals(replicas))
+                    .ifPresent(seen -> missing.add("the metadata does not show the new replicas of " + name + " yet")));
             return missing;
         } catch (ClusterObservationException | KafkaException e) {
             if (CallErrors.isFatal(e)) {
