@@ -11,6 +11,7 @@ import io.quorate.result.Plan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.walk.Operation.Run;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -132,6 +133,8 @@ final class Attempt<P> {
         P again = told(operation.plan.get());
         if (again instanceof Plan refusal && isForRetention(refusal)) {
             step.tell("correcting the retention");
+            // The refusal asks for the file, which a starting broker applies first. The dynamic value saves a restart.
+            step.world.cluster.configure(ClusterChoice.LATE_BROKER, Map.of("log.retention.hours", "720"), Set.of());
             step.world.alterBroker(
                     ClusterChoice.LATE_BROKER,
                     OpType.SET,
