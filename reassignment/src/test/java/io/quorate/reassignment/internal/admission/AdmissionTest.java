@@ -133,11 +133,16 @@ class AdmissionTest {
 
     private static Optional<String> refusal(Map<Integer, List<LogDir>> dirs, Optional<String> chosen) {
         DiskLedger ledger = new DiskLedger(dirs, Map.of());
-        return ledger.refusal(ledger.copy(ORDERS_0, 1, chosen, 100));
+        return ledger.refusal(ledger.copy(ORDERS_0, 1, chosen, 100L << 20));
     }
 
-    private static LogDir dir(String path, long usable, boolean cordoned) {
-        return new LogDir(path, Optional.empty(), Optional.of(new LogDir.Space(1L << 40, usable)), cordoned, Map.of());
+    private static LogDir dir(String path, long freeMebibytes, boolean cordoned) {
+        return new LogDir(
+                path,
+                Optional.empty(),
+                Optional.of(new LogDir.Space(1L << 40, freeMebibytes << 20)),
+                cordoned,
+                Map.of());
     }
 
     private static Candidate candidate(int move, int leader, int to, long bytes, Urgency urgency) {
