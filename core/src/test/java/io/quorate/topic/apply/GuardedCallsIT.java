@@ -90,7 +90,8 @@ class GuardedCallsIT {
                             "deletes 10 offsets in 1 partition",
                             "newest record dated 5 s ago: a producer may still be running")
                     .contains("group running is active", "group behind loses 6 unread offsets")
-                    .doesNotContain("finished", "could not read", "refused");
+                    .contains("group finished has committed offsets in it")
+                    .doesNotContain("finished loses", "could not read", "refused");
             assertThat(plan.toJson())
                     .contains(
                             "\"activeGroups\"",
