@@ -13,6 +13,7 @@ import io.quorate.reassignment.internal.run.RunControl;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Takes a broker that was emptied and stopped off the books of the cluster. */
@@ -48,7 +49,10 @@ public final class Unregistration {
         }
         try {
             CallErrors.ignoring(AdminErrors.Kind.NOT_FOUND, () -> gateway.unregister(broker));
-        } catch (UnsupportedVersionException e) {
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != AdminErrors.Kind.UNSUPPORTED) {
+                throw e;
+            }
             throw new UnsupportedVersionException(
                     "Unregistering needs KRaft. With ZooKeeper, skip this step: a stopped broker is no longer registered",
                     e);
