@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.management.JMException;
@@ -138,19 +139,23 @@ class SharedClientIdTest {
 
     @Test
     void anAdminThatOutlivesItsCloseRemovesNothing() throws Exception {
-        Admin admin = KafkaClients.admin("test", settings);
-        Thread thread = Thread.getAllStackTraces().keySet().stream()
-                .filter(one -> one.getName().endsWith(id))
-                .findFirst()
-                .orElseThrow();
         List<AutoCloseable> application = theirs();
         Map<ObjectName, Object> before = beans();
+        Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+        Admin admin = KafkaClients.admin("test", settings);
         assertThat(admin.listTopics().names().isDone()).isFalse();
+        // The call has replaced the first client, which could not connect. So only now do all threads exist.
+        List<Thread> threads = Thread.getAllStackTraces().keySet().stream()
+                .filter(one -> one.getName().endsWith(id) && !earlier.contains(one))
+                .toList();
+        assertThat(threads).isNotEmpty();
 
         Thread.currentThread().interrupt();
         admin.close(Duration.ofSeconds(5));
         assertThat(Thread.interrupted()).isTrue();
-        thread.join();
+        for (Thread thread : threads) {
+            thread.join();
+        }
 
         assertThat(beans()).isEqualTo(before);
         close(application);
