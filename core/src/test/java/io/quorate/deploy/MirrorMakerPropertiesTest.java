@@ -162,6 +162,8 @@ class MirrorMakerPropertiesTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () -> mirror.targetClient(Map.of("sasl.oauthbearer.assertion.private.key.passphrase", "x")));
+        assertThatIllegalArgumentException().isThrownBy(() -> mirror.targetClient(Map.of("bearer.auth.token", "x")));
+        assertThatIllegalArgumentException().isThrownBy(() -> mirror.targetClient(Map.of("ssl.keystore.key", "x")));
         assertThat(mirror.targetClient(Map.of("sasl.oauthbearer.client.credentials.client.id", "mirror"))
                         .build()
                         .file())

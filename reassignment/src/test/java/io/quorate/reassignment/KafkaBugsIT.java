@@ -2,6 +2,7 @@
 package io.quorate.reassignment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.reassignment.execute.ReassignmentExecution;
@@ -55,6 +56,7 @@ class KafkaBugsIT {
                     Reassignments.of(Quorate.using(cluster.admin())).throttle(DataRate.ofMegabytesPerSecond(1));
             cancelAMove(cluster, moves, affected);
             changeTheLeaderDuringALogDirMove(cluster, moves, affected);
+            assertThatThrownBy(() -> moves.unregister(3)).hasMessageContaining("Unregistering needs KRaft");
         }
     }
 
