@@ -2,6 +2,7 @@
 package io.quorate.walk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.quorate.architecture.Await;
 import io.quorate.error.KafkaOperationException;
@@ -82,12 +83,13 @@ final class Attempt<P> {
         run = trying(operation.resume);
     }
 
-    /** Follows the listener's remedy for the stall that Kafka 3.8 is known for, once. Any other stall breaks the walk. */
+    /** Follows the listener's remedy for a stall from a known bug of Kafka, once. Any other stall breaks the walk. */
     void await() throws Exception {
         Set<Integer> stalled = new TreeSet<>();
-        boolean known = step.world.release.isAtLeast(3, 8) && !step.world.release.isAtLeast(3, 9);
         await(() -> {
-            if (known && stalled.addAll(tool.progress.brokersToRestart())) {
+            if (stalled.addAll(tool.progress.brokersToRestart().stream()
+                    .filter(this::hasKnownStall)
+                    .toList())) {
                 cancel();
             }
         });
@@ -113,6 +115,13 @@ final class Attempt<P> {
             tool.progress.reset();
             tell(operation.name + ": " + result.get().describe());
         }
+    }
+
+    private boolean hasKnownStall(int broker) {
+        return step.world.release.isAtLeast(3, 5)
+                ? step.world.release.isAtLeast(3, 8) && !step.world.release.isAtLeast(3, 9)
+                : contentOf(step.world.cluster.node(broker).logFile().toFile())
+                        .contains("Offset mismatch for the future replica");
     }
 
     boolean succeeded() {

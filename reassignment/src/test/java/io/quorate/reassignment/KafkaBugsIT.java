@@ -3,9 +3,12 @@ package io.quorate.reassignment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.quorate.Quorate;
+import io.quorate.observe.ClusterConditions;
 import io.quorate.reassignment.execute.ReassignmentExecution;
+import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.TargetReplicas;
@@ -15,10 +18,12 @@ import io.quorate.testkit.cluster.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -29,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,6 +66,64 @@ class KafkaBugsIT {
         }
     }
 
+    /** KAFKA-9087. A broker makes one copy at a time, so the second is still empty at the restart. */
+    @Test
+    void aCopyThatARestartStallsIsReportedAndItsRemedyWorks() throws Exception {
+        try (TestCluster cluster =
+                TestCluster.builder().version("2.6.3").nodes(2).logDirs(2).start()) {
+            List<String> topics = List.of("first", "second");
+            List<TargetReplicas> targets = new ArrayList<>();
+            for (String topic : topics) {
+                create(cluster, topic, List.of(1), 10);
+                targets.add(new TargetReplicas(topic, 0, List.of(1), List.of(otherLogDir(cluster, topic))));
+            }
+            ReassignmentGoal goal = ReassignmentGoal.explicitTarget(targets.toArray(TargetReplicas[]::new));
+            Quorate quorate = Quorate.using(cluster.admin());
+            Reassignments moves = Reassignments.of(quorate);
+            List<String> heard = new CopyOnWriteArrayList<>();
+            DataRate crawl = DataRate.ofBytesPerSecond(100_000);
+
+            try (ReassignmentExecution run = ReassignmentExecutor.builder(quorate)
+                    .lowestThrottle(crawl)
+                    .throttle(crawl)
+                    .stallWarningAfter(Duration.ofSeconds(15))
+                    .listener(event -> heard.add(event.describe()))
+                    .build()
+                    .start(moves.plan(goal))) {
+                for (String topic : topics) {
+                    await(() -> logs(cluster, 1, topic).stream().anyMatch(ReplicaInfo::isFuture));
+                }
+                cluster.stop(1);
+                cluster.start(1);
+                run.throttle(DataRate.ofMegabytesPerSecond(100));
+                await(() -> contentOf(cluster.node(1).logFile().toFile()).contains("Offset mismatch"));
+                await(() -> heard.toString().contains("offset mismatch before Kafka 3.5"));
+                run.cancel();
+                assertThat(run.await(PATIENCE).describe()).startsWith("CANCELLED");
+            }
+            cluster.stop(1);
+            cluster.start(1);
+            Everywhere.await(cluster.admin(), ClusterConditions.everyIsrFull(topics::contains));
+            try (ReassignmentExecution run = moves.start(moves.plan(goal))) {
+                run.await(PATIENCE).requireSuccess();
+            }
+
+            for (TargetReplicas target : targets) {
+                assertThat(directory(cluster, 1, target.topic()).orElseThrow())
+                        .hasParent(Path.of(target.logDirs().get(0)));
+                assertThat(logs(cluster, 1, target.topic())).singleElement().matches(log -> log.size() > 10_000_000);
+            }
+        }
+    }
+
+    private static String otherLogDir(TestCluster cluster, String topic) {
+        return cluster.node(1).logDirs().stream()
+                .filter(dir -> !Files.exists(dir.resolve(topic + "-0")))
+                .findFirst()
+                .orElseThrow()
+                .toString();
+    }
+
     private static void cancelAMove(TestCluster cluster, Reassignments moves, boolean affected) throws Exception {
         create(cluster, "cancelled", List.of(1), 40);
         ReassignmentPlan plan =
@@ -82,11 +146,7 @@ class KafkaBugsIT {
     private static void changeTheLeaderDuringALogDirMove(TestCluster cluster, Reassignments moves, boolean affected)
             throws Exception {
         create(cluster, "moved", List.of(2, 1), 40);
-        String target = cluster.node(1).logDirs().stream()
-                .filter(dir -> !Files.exists(dir.resolve("moved-0")))
-                .findFirst()
-                .orElseThrow()
-                .toString();
+        String target = otherLogDir(cluster, "moved");
         ReassignmentPlan plan = moves.plan(ReassignmentGoal.explicitTarget(
                 new TargetReplicas("moved", 0, List.of(2, 1), List.of(TargetReplicas.ANY_LOG_DIR, target))));
         assertThat(plan.describe().contains("KAFKA-16709")).isEqualTo(affected);

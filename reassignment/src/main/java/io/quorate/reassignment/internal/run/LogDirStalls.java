@@ -46,10 +46,10 @@ final class LogDirStalls {
                 .map(LogDirMove::broker)
                 .distinct()
                 .filter(broker -> now - advancedAt.getOrDefault(broker, now) >= limit.toNanos())
-                .map(broker -> "the log dir copies on broker " + broker + " are stalled (see its log: on Kafka 3.7.1 to"
-                        + " 3.8.1, a cancelled copy can stop its AssignmentsManager). First cancel the run or let it time"
-                        + " out, then restart broker " + broker + ", and plan again. On those releases, a restart"
-                        + " during a copy can lose records")
+                .map(broker -> "the log dir copies on broker " + broker + " are stalled (see its log for an offset"
+                        + " mismatch before Kafka 3.5, or an error of its AssignmentsManager on 3.7.1 to 3.8.1). First"
+                        + " cancel the run or let it time out, then restart broker " + broker + ", and plan again."
+                        + " On 3.7.1 to 3.8.1, a restart during a copy can lose records")
                 .toList();
     }
 }
