@@ -30,7 +30,7 @@ final class ServiceColumns {
                 .partial("fenced brokers", "sweep-throttles")
                 .fails("BY_TIMESTAMP", "restore")
                 .notCovered("rolling-restart")
-                .refuses("quorum", "topology")
+                .refuses("it uses ZooKeeper", "topology")
                 .refuses("message.timestamp.after.max.ms", "cutover")
                 .refuses("topic ids", "delete-topic", "delete-by-id")
                 .refuses("UNSUPPORTED", "abort-transaction")
