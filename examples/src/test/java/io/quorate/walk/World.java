@@ -8,7 +8,10 @@ import io.quorate.fixture.ClusterInUse;
 import io.quorate.fixture.SmallDisks;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaRelease;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -313,6 +316,18 @@ final class World implements AutoCloseable {
 
     void keepFiles() {
         keepsFiles = true;
+    }
+
+    void deleteEmptyFutureDirectories() throws IOException {
+        for (int broker : BROKERS) {
+            for (Path logDir : cluster.node(broker).logDirs()) {
+                try (var futures = Files.newDirectoryStream(logDir, "*-future")) {
+                    for (Path future : futures) {
+                        var unused = future.toFile().delete(); // keeps a directory that has files
+                    }
+                }
+            }
+        }
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.LogDirNotFoundException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,7 +188,7 @@ class FillingDiskTest {
         ReassignmentPlan plan = toSecondDisk(1);
         rig.atFirstFlight(() -> {
             fill(SECOND_DISK, 890);
-            cluster.logDirs.refuse();
+            cluster.logDirs.refuse(new LogDirNotFoundException("refused"));
         });
 
         assertThat(rig.run(cluster, plan).describe()).doesNotContain("Restart", CANCELLED);

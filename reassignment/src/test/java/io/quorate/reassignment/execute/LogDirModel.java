@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.LogDirNotFoundException;
 
 /** The log dirs of a {@link ControllerModel}: one, and those that replicas were moved to. */
 final class LogDirModel {
@@ -35,7 +34,7 @@ final class LogDirModel {
     private Optional<Runnable> copier = Optional.empty();
     private long usable = 1L << 40;
     private Runnable event = () -> {};
-    private boolean refusing;
+    private Optional<KafkaException> refusal = Optional.empty();
 
     void usable(long bytes) {
         usable = bytes;
@@ -54,8 +53,8 @@ final class LogDirModel {
         copier = Optional.of(step);
     }
 
-    void refuse() {
-        refusing = true;
+    void refuse(KafkaException error) {
+        refusal = Optional.of(error);
     }
 
     void asked() {
@@ -65,8 +64,8 @@ final class LogDirModel {
     Map<LogDirMove, KafkaException> move(Collection<LogDirMove> asked) {
         Map<LogDirMove, KafkaException> refused = new HashMap<>();
         for (LogDirMove move : asked) {
-            if (refusing) {
-                refused.put(move, new LogDirNotFoundException("no " + move.logDir()));
+            if (refusal.isPresent()) {
+                refused.put(move, refusal.get());
             } else if (copier.isPresent() && move.logDir().equals("/data")) {
                 futures.keySet().removeIf(copy -> copy.partition() == move.partition());
             } else if (copier.isPresent()) {

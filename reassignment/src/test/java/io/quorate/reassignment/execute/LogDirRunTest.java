@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas go into the log dirs that a plan names, under the throttle, and nothing of the throttle stays. */
 class LogDirRunTest {
@@ -106,11 +109,12 @@ class LogDirRunTest {
         assertThat(result.isSuccess()).as(result.describe()).isTrue();
     }
 
-    @Test
-    void saysWhatABrokerWillNeverDo() {
+    @ParameterizedTest
+    @CsvSource({"LOG_DIR_NOT_FOUND, false", "UNKNOWN_SERVER_ERROR, true"})
+    void saysWhatABrokerWillNeverDo(Errors error, boolean mayLeaveDirectory) {
         rig.on(event -> {
             if (event.equals(new ReassignmentEvent.PhaseChanged(ReassignmentPhase.MOVING_LOG_DIRS))) {
-                cluster.logDirs.refuse();
+                cluster.logDirs.refuse(error.exception());
             }
         });
 
@@ -119,6 +123,7 @@ class LogDirRunTest {
         assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
         assertThat(result.facts()).hasSize(2).endsWith("0 of 1 log dir move confirmed as done");
         assertThat(result.facts().get(0)).contains("orders-0 on 1 to /other was refused");
+        assertThat(result.describe().contains("empty -future directory")).isEqualTo(mayLeaveDirectory);
         assertThat(cluster.throttles.set()).isEmpty();
     }
 

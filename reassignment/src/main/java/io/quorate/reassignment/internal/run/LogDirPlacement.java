@@ -4,6 +4,7 @@ package io.quorate.reassignment.internal.run;
 import static io.quorate.reassignment.internal.run.LogDirCancellation.current;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
@@ -35,6 +36,11 @@ import org.apache.kafka.common.config.ConfigResource;
 /** Puts replicas into the log dirs that the plan names, and waits until they are there (KIP-113). */
 public final class LogDirPlacement {
     private static final String ACTIVITY = "moving replicas between log dirs";
+
+    /** A broker creates the directory of a copy first, and forgets it if a later step fails. {@code Admin} cannot see it. */
+    private static final String ORPHAN =
+            " If it left an empty -future directory in that log dir, delete that before you"
+                    + " repeat the move, or the log dir can fail at the broker's next start.";
 
     private final RunContext context;
     private final LeaderEpochRenewal epochs;
@@ -235,7 +241,9 @@ public final class LogDirPlacement {
         errors.forEach((move, error) -> {
             CallErrors.throwIfFatal(error);
             if (!CallErrors.mayPass(error)) {
-                refused.put(move, move + " was refused: " + error);
+                refused.put(
+                        move,
+                        move + " was refused: " + error + (AdminErrors.isUnknownServerError(error) ? ORPHAN : ""));
             }
         });
     }
