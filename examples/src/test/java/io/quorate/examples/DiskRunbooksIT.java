@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -103,7 +104,7 @@ class DiskRunbooksIT {
 
         OnCallGuide.relieveTheDisk(quorate);
 
-        await("the disk is relieved", () -> disk.usage() < 0.8);
+        awaitRelief(disk, cluster.node(3).dataDirectory());
     }
 
     private static void reviveOneBroker(TestCluster cluster, Quorate quorate, SmallDisks.Disk disk) throws Exception {
@@ -168,7 +169,7 @@ class DiskRunbooksIT {
         Reassignments moves = Reassignments.of(quorate);
         moves.start(moves.plan(ReassignmentGoal.evenLogDirs(2))).await(PATIENCE).requireSuccess();
 
-        await("the disk is relieved", () -> disk.usage() < 0.8);
+        awaitRelief(disk, cluster.node(2).logDirs().get(1));
     }
 
     private static void reviveAFullLogDir(TestCluster cluster, Quorate quorate, SmallDisks.Disk disk) throws Exception {
@@ -299,6 +300,13 @@ class DiskRunbooksIT {
         Process process = shell.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    /** A moved replica is deleted segment by segment, and a disk that is filled meanwhile does not stay full. */
+    private static void awaitRelief(SmallDisks.Disk disk, Path logDir) {
+        await("the disk is relieved", () -> disk.usage() < 0.8);
+        await("the moved replicas are deleted", () -> Stream.of(logDir.toFile().list())
+                .noneMatch(name -> name.endsWith("-delete")));
     }
 
     private static void awaitCrash(TestCluster cluster, int nodeId, String logged) {
