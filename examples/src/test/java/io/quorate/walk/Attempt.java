@@ -114,9 +114,6 @@ final class Attempt<P> {
             }));
             tool.progress.reset();
             tell(operation.name + ": " + result.get().describe());
-            if (result.get().describe().contains("empty -future directory")) {
-                step.world.deleteEmptyFutureDirectories();
-            }
         }
     }
 

@@ -231,6 +231,7 @@ public final class Walk {
         step.tell("settling");
         rules.everyBrokerIsWhole(step);
         world.settle();
+        world.deleteOrphanedDirectories();
         for (Attempt<?> attempt : attempts) {
             rules.theResultIsTrue(step, attempt, attempts.size() == 1);
         }

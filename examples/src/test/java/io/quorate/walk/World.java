@@ -2,16 +2,15 @@
 package io.quorate.walk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.quorate.architecture.Await;
 import io.quorate.fixture.ClusterInUse;
 import io.quorate.fixture.SmallDisks;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaRelease;
-import java.io.IOException;
+import java.io.File;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -318,14 +317,15 @@ final class World implements AutoCloseable {
         keepsFiles = true;
     }
 
-    void deleteEmptyFutureDirectories() throws IOException {
+    /** The documented remedy for a broker whose ZooKeeper session expired while it was creating a replica. */
+    void deleteOrphanedDirectories() {
         for (int broker : BROKERS) {
-            for (Path logDir : cluster.node(broker).logDirs()) {
-                try (var futures = Files.newDirectoryStream(logDir, "*-future")) {
-                    for (Path future : futures) {
-                        var unused = future.toFile().delete(); // keeps a directory that has files
-                    }
-                }
+            var node = cluster.node(broker);
+            if (contentOf(node.logFile().toFile()).contains("Session expired for /config/topics/")) {
+                node.logDirs().stream()
+                        .flatMap(logDir -> Stream.of(logDir.toFile().listFiles(File::isDirectory)))
+                        .filter(File::delete) // keeps a directory that has files
+                        .forEach(orphan -> System.out.println("Deleted the empty directory " + orphan));
             }
         }
     }
