@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 import io.quorate.architecture.Await;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.fixture.OldRecords;
+import io.quorate.reassignment.execute.DurabilityResult;
 import io.quorate.result.OperationResult;
 import io.quorate.result.Plan;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -77,10 +78,18 @@ final class Attempt<P> {
     }
 
     void handOver() throws Exception {
+        int detachedBefore = tool.progress.detachedMoves();
         run.ifPresent(running -> running.detach().run());
         await();
         tool.replace();
         run = trying(operation.resume);
+        // A durability run is in the journal only while it moves replicas. Otherwise the guide says to plan again.
+        if (run.isEmpty()
+                && result.orElse(null) instanceof DurabilityResult durable
+                && durable.outcome() == DurabilityResult.Outcome.DETACHED
+                && tool.progress.detachedMoves() == detachedBefore) {
+            run = trying(() -> Optional.of(operation.start.apply(told(operation.plan.get()))));
+        }
     }
 
     /** Follows the listener's remedy for a stall from a known bug of Kafka, once. Any other stall breaks the walk. */

@@ -11,6 +11,7 @@ import java.util.List;
 final class Progress {
     private long advancedAt;
     private int done;
+    private int detachedMoves;
     private List<String> reasons = List.of();
 
     synchronized void advanced() {
@@ -32,6 +33,9 @@ final class Progress {
         } else if (event instanceof ReassignmentEvent.Holding holding) {
             advanced();
             reasons = holding.reasons();
+        } else if (event instanceof ReassignmentEvent.Ended ended
+                && ended.outcome().equals("DETACHED")) {
+            detachedMoves++;
         } else if (event instanceof ReassignmentEvent.Stalled) {
             reasons = List.of(event.describe());
         } else if (event instanceof ReassignmentEvent.PhaseChanged || event instanceof ReassignmentEvent.MoveSettled) {
@@ -45,6 +49,11 @@ final class Progress {
         } else if (event instanceof UpgradeEvent.NodeChanged || event instanceof UpgradeEvent.PhaseEntered) {
             reset();
         }
+    }
+
+    /** How often the tool has ended while it moved replicas. */
+    synchronized int detachedMoves() {
+        return detachedMoves;
     }
 
     /** The brokers that the user is told to restart, because their copies between log dirs are stalled. */
