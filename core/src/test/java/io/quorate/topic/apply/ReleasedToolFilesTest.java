@@ -38,6 +38,12 @@ class ReleasedToolFilesTest {
                 .isEqualTo(Map.of("billing", billing, "audit, \"eu\"", new ResetTarget.Offsets(Map.of(ORDERS, 3L))));
     }
 
+    @Test
+    void offsetsMayBeSeparatedBySemicolons() throws IOException {
+        assertThat(OffsetsCsv.read(ReleasedFile.of("866db1d/offsets.csv").path()))
+                .isEqualTo(Map.of("billing", new ResetTarget.Offsets(Map.of(ORDERS, 1L))));
+    }
+
     private static Path file(String name) {
         return ReleasedFile.of("c83581d/" + name).path();
     }

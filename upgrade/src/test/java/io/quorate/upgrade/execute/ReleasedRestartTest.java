@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.ReleasedFile;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.JournalSession;
@@ -23,6 +24,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -174,6 +176,27 @@ class ReleasedRestartTest {
         simulation.rollBack(UpgradePlanJson.read(savedPlan("bb4c173"))).throwIfFailed();
 
         assertThat(simulation.cluster().nodes.values()).allMatch(node -> node.loaded.isEmpty());
+    }
+
+    @Test
+    void aPluginSettingThatWasStoredAsGivenNeedsNoSecrets() throws IOException {
+        List<UpgradeRecord> records = FileUpgradeJournal.in(
+                        ReleasedFile.of("866db1d/upgrade-journal").copyTo(directory))
+                .read("q1Sh-9_ISia_zwGINzRvyQ");
+        UpgradePlan journaled = RunOpening.savedPlan(new RunJournal(records, simulation.cluster()), Map.of());
+
+        try (InputStream in = Files.newInputStream(
+                ReleasedFile.of("866db1d/upgrade-plan.json").path())) {
+            for (UpgradePlan plan : List.of(UpgradePlanJson.read(in), journaled)) {
+                plan.requireSameAs(
+                        ReleasedFile.of("866db1d/ticket-restart.json").text());
+                assertThat(plan.isExecutable()).isTrue();
+                assertThat(plan.fingerprint())
+                        .isEqualTo("952a846b3bd3cd776cb77fd4c42ec981970a5ee513e47afa441c0ce6e3a41ea3");
+                assertThat(plan.change(2).set())
+                        .isEqualTo(Map.of("prometheus.metrics.reporter.allowlist", "kafka_server.*"));
+            }
+        }
     }
 
     private static InputStream savedPlan(String release) throws IOException {
