@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.PollSettings;
@@ -63,7 +64,7 @@ final class NodeReadiness {
 
     /** What the polls of one wait have shown so far. */
     private final class Wait {
-        private final Stopwatch waited = new Stopwatch(context.time());
+        private final StallTimer waited = new StallTimer(context.time());
         private final Stopwatch processCheck = new Stopwatch(context.time());
         private final Stopwatch progressCheck = new Stopwatch(context.time());
         private final StartupProgress progress = new StartupProgress(context);
@@ -89,17 +90,20 @@ final class NodeReadiness {
             requireLogins(steps, poll);
             agreed = poll.missing().isEmpty() ? agreed + 1 : 0;
             boolean isBack = agreed >= polling.agreeing();
-            boolean isLate = waited.hasLasted(timeout);
+            boolean isBlind = isBlind(poll);
+            Duration stalled = isBlind ? waited.addBlind() : waited.addSeen();
+            boolean isLate = stalled.compareTo(timeout) >= 0;
             if ((isBack || isLate || processCheck.isDue(polling.longest())) && restartCrashed(steps)) {
                 beginAgain();
             } else if (isBack) {
                 refuseOtherRelease(steps);
                 return poll.state();
             } else if (agreed > 0
-                    || (progressCheck.isDue(timeout.dividedBy(10)) && progress.hasAdvanced(steps, poll.state()))) {
+                    || ((progressCheck.isDue(timeout.dividedBy(10)) || isLate)
+                            && progress.hasAdvanced(steps, poll.state()))) {
                 waited.restart();
             } else if (isLate) {
-                throw late(steps, poll);
+                throw late(steps, poll, isBlind);
             }
             return Optional.empty();
         }
@@ -116,7 +120,7 @@ final class NodeReadiness {
             if (!isRefused) {
                 refused.restart();
             }
-            isRefused = poll.isLoginRefused();
+            isRefused = poll.access() == Access.REFUSED;
             if (isRefused && !context.update().restores(roll) && refused.hasLasted(LOGIN_GRACE)) {
                 List<String> reasons = new ArrayList<>();
                 reasons.add("Clients cannot use " + Text.named("node", NodeRoller.ids(steps)) + " after the restart.");
@@ -134,10 +138,19 @@ final class NodeReadiness {
     }
 
     /** What the nodes lack. Partitions are not read until every node is alive. */
-    private record Poll(Optional<ClusterState> state, List<String> missing, boolean isLoginRefused) {
-        Poll(Optional<ClusterState> state, List<String> missing) {
-            this(state, missing, false);
-        }
+    private record Poll(Optional<ClusterState> state, List<String> missing, Access access) {}
+
+    private enum Access {
+        READ,
+        REFUSED,
+        UNREADABLE
+    }
+
+    /** If the host of the only node reports it as running, a cluster that cannot be read is that node's failure. */
+    private boolean isBlind(Poll poll) {
+        return poll.access() == Access.UNREADABLE
+                && (context.plan().nodeIds().size() > 1
+                        || !statuses.values().stream().allMatch(NodeStatus::isRunning));
     }
 
     /** A failed login at one broker makes an Admin fail other calls too, which then look like denied ones. */
@@ -161,7 +174,9 @@ final class NodeReadiness {
     }
 
     private static Optional<Poll> refusal(List<String> refusals) {
-        return refusals.isEmpty() ? Optional.empty() : Optional.of(new Poll(Optional.empty(), refusals, true));
+        return refusals.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Poll(Optional.empty(), refusals, Access.REFUSED));
     }
 
     private Poll read(List<NodeStep> steps, NodeLiveness liveness) {
@@ -169,15 +184,20 @@ final class NodeReadiness {
             List<String> silent =
                     missing(steps, step -> liveness.missing(step).stream().toList());
             if (!silent.isEmpty()) {
-                return new Poll(Optional.empty(), silent);
+                return new Poll(Optional.empty(), silent, Access.READ);
             }
             ClusterState state = polls.observe();
-            return new Poll(Optional.of(state), missing(steps, step -> criteria.missing(state, step)));
+            // An unreadable quorum counts against the nodes: their restart may have cost its majority.
+            boolean hasIsrs = state.topics().gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.VANISHED);
+            return new Poll(
+                    Optional.of(state),
+                    missing(steps, step -> criteria.missing(state, step)),
+                    hasIsrs ? Access.READ : Access.UNREADABLE);
         } catch (ClusterObservationException e) {
             RunStoppedException.ifDenied(List.of(e.gap()));
             steps.forEach(step -> context.tracker()
                     .node(step.nodeId(), NodeStage.REJOINING, e.gap().describe()));
-            return new Poll(Optional.empty(), List.of(e.gap().describe()));
+            return new Poll(Optional.empty(), List.of(e.gap().describe()), Access.UNREADABLE);
         }
     }
 
@@ -230,12 +250,13 @@ final class NodeReadiness {
                         + ". " + why));
     }
 
-    /** A node that runs but does not join is reverted only if the roll changed its settings, and if it can be stopped safely. */
-    private RuntimeException late(List<NodeStep> steps, Poll poll) {
+    /** A running node that was seen not to join is reverted only if the roll changed its settings, and if it can be stopped safely. */
+    private RuntimeException late(List<NodeStep> steps, Poll poll, boolean isBlind) {
         List<String> missing = poll.missing();
         Set<Integer> ids = NodeRoller.ids(steps);
         List<String> reasons = new ArrayList<>();
-        reasons.add("Timed out waiting for " + Text.named("node", ids) + " to rejoin the cluster: no progress for "
+        reasons.add("Timed out waiting for " + Text.named("node", ids) + " to rejoin the cluster: "
+                + (isBlind ? "the cluster could not be read for " : "no progress for ")
                 + Text.duration(context.settings().nodeTimeout()) + ".");
         missing.stream().limit(10).forEach(what -> reasons.add(what + "."));
         ids.forEach(node -> reasons.add("Status of "
@@ -243,12 +264,13 @@ final class NodeReadiness {
         boolean hasNewSettings =
                 ids.stream().anyMatch(node -> context.update().givesRequestedSettings(context, node, roll));
         if (hasNewSettings
+                && !isBlind
                 && (context.plan().nodeIds().size() == 1
                         || new PreStopCheck(context, polls).check(ids).verdict().isSafe())) {
             return new NodeFailedException(steps, reasons);
         }
         ids.forEach(node -> context.tracker().failed(node, missing.get(0)));
-        if (poll.state().isPresent()) {
+        if (poll.state().isPresent() && !isBlind) {
             context.update().isrRemedy().ifPresent(reasons::add);
         }
         reasons.add("No further nodes were restarted. Fix the cause and repeat the call, or call rollBack(plan).");
