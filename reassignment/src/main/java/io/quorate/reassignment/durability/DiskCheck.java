@@ -10,10 +10,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
- * Is there room for the new replicas? A broker puts a new replica into the log dir that has the fewest, not into the one
- * with the most room, so each log dir must have room for as many as may land in it by count, taken from the largest that come.
+ * Checks that new replicas fit, with the reserve that the run keeps. A broker puts a new replica into the log dir that has the fewest, and
+ * the run copies in order of size. So the log dirs take turns, and each must have room for the largest replica of every turn.
  */
 final class DiskCheck {
     private DiskCheck() {}
@@ -41,13 +42,11 @@ final class DiskCheck {
             replicas.sort(Collections.reverseOrder());
             for (LogDir dir : dirs) {
                 int count = mostThatCome(dir, dirs, replicas.size());
-                long all = replicas.stream()
-                        .limit(count)
-                        .mapToLong(Long::longValue)
+                long all = LongStream.range(0, count)
+                        .map(turn -> replicas.get((int) (turn * replicas.size() / count)))
                         .sum();
-                // The run never starts a copy that does not fit on its own.
                 long one = count == 0 ? 0 : largestNew.getOrDefault(node, 0L);
-                long needed = Math.max(DiskSpace.withReserve(all, 0), DiskSpace.withReserve(one, one));
+                long needed = DiskSpace.of(dir).needed(all, one);
                 long usable = dir.space().map(LogDir.Space::usableBytes).orElse(-1L);
                 if (usable < needed) {
                     problems.add(new DurabilityProblem.NotEnoughDisk(node, dir.path(), needed, usable));
@@ -60,15 +59,7 @@ final class DiskCheck {
     /** How many of the replicas that come to a broker can land in one log dir, if every tie is decided for it. */
     private static int mostThatCome(LogDir dir, List<LogDir> dirs, int replicas) {
         int come = 0;
-        while (come < replicas) {
-            // Before it takes one more, every other log dir has been filled up to what it holds now.
-            int filled = dir.sizes().size() + come;
-            int taken = dirs.stream()
-                    .mapToInt(any -> Math.max(0, filled - any.sizes().size()))
-                    .sum();
-            if (taken >= replicas) {
-                break;
-            }
+        while (DiskSpace.placedBefore(dir.sizes().size() + come, dirs) < replicas) {
             come++;
         }
         return come;

@@ -2,7 +2,6 @@
 package io.quorate.reassignment.durability;
 
 import static io.quorate.reassignment.plan.States.cluster;
-import static io.quorate.reassignment.plan.States.dir;
 import static io.quorate.reassignment.plan.States.reassigning;
 import static io.quorate.reassignment.plan.States.withLogDirs;
 import static io.quorate.reassignment.plan.States.withSize;
@@ -16,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -25,17 +25,19 @@ class DiskCheckTest {
 
     @Test
     void wantsRoomForWhatComesAndATenthMore() {
-        assertThat(problems(withLogDirs(orders(2000, 2000), 2, dir("/data", 4400))))
+        assertThat(problems(withLogDirs(
+                        orders(LongStream.generate(() -> 200).limit(20).toArray()), 2, dir("/data", 4400))))
                 .isEmpty();
-        assertThat(problems(withLogDirs(orders(2000, 2000), 2, dir("/data", 4399))))
+        assertThat(problems(withLogDirs(
+                        orders(LongStream.generate(() -> 200).limit(20).toArray()), 2, dir("/data", 4399))))
                 .containsExactly(new NotEnoughDisk(2, "/data", 4400, 4399));
     }
 
     @Test
     void refusesAReplicaThatTheRunWouldNeverStart() {
-        assertThat(problems(withLogDirs(orders(1000, 3000), 2, dir("/data", 6000))))
+        assertThat(problems(withLogDirs(orders(1000, 3000), 2, dir("/data", 6000, 20_000))))
                 .isEmpty();
-        assertThat(problems(withLogDirs(orders(1000, 3000), 2, dir("/data", 5999))))
+        assertThat(problems(withLogDirs(orders(1000, 3000), 2, dir("/data", 5999, 20_000))))
                 .containsExactly(new NotEnoughDisk(2, "/data", 6000, 5999));
     }
 
@@ -56,15 +58,15 @@ class DiskCheckTest {
     }
 
     @Test
-    void countsTheLargestReplicasForEachLogDirBecauseTheBrokerChoosesByCount() {
-        ClusterState state = withLogDirs(orders(100, 800, 10, 700), 2, dir("/a", 1650), dir("/b", 1649));
+    void countsTheLargestReplicaOfEveryTurnForEachLogDirBecauseTheBrokerChoosesByCount() {
+        ClusterState state = withLogDirs(orders(100, 800, 10, 700), 2, dir("/a", 1000), dir("/b", 999, 1000));
 
-        assertThat(problems(state)).containsExactly(new NotEnoughDisk(2, "/b", 1650, 1649));
+        assertThat(problems(state)).containsExactly(new NotEnoughDisk(2, "/b", 1000, 999));
     }
 
     @Test
     void usesAllDisksOfAReceiver() {
-        LogDir[] dirs = {dir("/a", 110), dir("/b", 110), dir("/c", 110), dir("/d", 110)};
+        LogDir[] dirs = {dir("/a", 111), dir("/b", 111), dir("/c", 111), dir("/d", 111)};
 
         assertThat(problems(withLogDirs(orders(50, 50, 50, 50, 50, 50, 50, 50), 2, dirs)))
                 .isEmpty();
@@ -81,7 +83,7 @@ class DiskCheckTest {
                 Map.of(new TopicPartition("a", 0), 1L, new TopicPartition("b", 0), 1L, new TopicPartition("c", 0), 1L));
 
         assertThat(problems(withLogDirs(orders(150, 150), 2, full, dir("/new", 329))))
-                .containsExactly(new NotEnoughDisk(2, "/new", 330, 329));
+                .containsExactly(new NotEnoughDisk(2, "/new", 332, 329));
     }
 
     @Test
@@ -96,9 +98,9 @@ class DiskCheckTest {
     void leavesAFailedLogDirOutOfAccount() {
         LogDir failed = new LogDir("/failed", Optional.of("KafkaStorageException"), Optional.empty(), Map.of());
 
-        assertThat(problems(withLogDirs(orders(150, 150), 2, failed, dir("/good", 330))))
+        assertThat(problems(withLogDirs(orders(150, 150), 2, failed, dir("/good", 333))))
                 .isEmpty();
-        assertThat(problems(withLogDirs(orders(150, 150), 2, failed, dir("/good", 329))))
+        assertThat(problems(withLogDirs(orders(150, 150), 2, failed, dir("/good", 332))))
                 .hasSize(1);
     }
 
@@ -111,6 +113,26 @@ class DiskCheckTest {
                 .isEmpty();
         assertThat(problems(withSize(withLogDirs(state, 2, dir("/data", 109)), first, 2, 900)))
                 .containsExactly(new NotEnoughDisk(2, "/data", 110, 109));
+    }
+
+    @Test
+    void spreadsLargeReplicasOverTheDisksOfAReceiver() {
+        ClusterState state = orders(
+                LongStream.range(0, 98).map(i -> i < 24 ? 40 : i < 48 ? 10 : 0).toArray());
+
+        assertThat(problems(withLogDirs(state, 2, dir("/a", 400), dir("/b", 400), dir("/c", 400), dir("/d", 400))))
+                .isEmpty();
+        assertThat(problems(withLogDirs(state, 2, dir("/a", 300), dir("/b", 300), dir("/c", 300), dir("/d", 300))))
+                .hasSize(4);
+    }
+
+    /** An empty disk. */
+    private static LogDir dir(String path, long usable) {
+        return dir(path, usable, usable);
+    }
+
+    private static LogDir dir(String path, long usable, long total) {
+        return new LogDir(path, Optional.empty(), Optional.of(new LogDir.Space(total, usable)), Map.of());
     }
 
     private static List<DurabilityProblem> problems(ClusterState state) {

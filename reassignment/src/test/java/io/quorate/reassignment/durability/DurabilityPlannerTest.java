@@ -95,7 +95,7 @@ class DurabilityPlannerTest {
                 .contains("! Broker 5 is offline and hosts 1 replica. Start it and wait")
                 .contains(
                         "! moving-0 is being reassigned to [1, 2] by another client. Wait for the reassignment to finish")
-                .contains("up to 6.00 GiB in /data, where 1.00 GiB is free. Free disk space");
+                .contains("up to 3.30 GiB in /data, where 1.00 GiB is free. Free disk space");
     }
 
     @Test

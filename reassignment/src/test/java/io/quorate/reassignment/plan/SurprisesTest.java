@@ -40,7 +40,7 @@ class SurprisesTest {
 
     @Test
     void aLargePartitionThatStaysBlocksNoOtherMove() {
-        ReplicaMap map = ReplicaMap.builder(disks(400, 900, 500))
+        ReplicaMap map = ReplicaMap.builder(disks(400, 690, 500))
                 .topic("large", Uuid.ZERO_UUID, 1)
                 .partition(600 * GIB, 0)
                 .topic("small", Uuid.ZERO_UUID, 1)
@@ -54,6 +54,17 @@ class SurprisesTest {
                         .problems())
                 .hasOnlyElementsOfType(PlanProblem.NoRoom.class)
                 .isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, true", "720, true", "719, false"})
+    void aLargePartitionReservesAtMostATenthOfTheDiskOfAReplacement(long free, boolean fits) {
+        ReplicaMapBuilder map = ReplicaMap.builder(disks(380, 380, free)).topic("t", Uuid.ZERO_UUID, 1);
+        IntStream.of(400, 150, 60, 10).forEach(size -> map.partition(size * GIB, 0, 1));
+
+        assertThat(Clusters.plan(map.build(), ReassignmentGoal.replaceBroker(1, 2))
+                        .isExecutable())
+                .isEqualTo(fits);
     }
 
     @Test

@@ -14,8 +14,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Adds up the bytes that are still to come to each log dir, and asks {@link DiskSpace} whether one more copy fits. A broker chooses the log
- * dir of a new replica by count, not by space, so until it has chosen, each one must have the room. It passes over those that are cordoned,
- * unless all are ({@code LogManager.nextLogDirs} of 4.3.1). Not thread-safe.
+ * dir of a new replica by count, not by space, so until it has chosen, each one whose turn may come must have the room. It passes over
+ * those that are cordoned, unless all are ({@code LogManager.nextLogDirs} of 4.3.1). Not thread-safe.
  */
 public final class DiskLedger {
     /** What to do about a copy that does not fit. */
@@ -29,6 +29,7 @@ public final class DiskLedger {
     private final Function<LogDir, DiskSpace> spaceOf;
     private final Map<Place, Long> toCome = new HashMap<>();
     private final Map<Place, Long> largest = new HashMap<>();
+    private final Map<Integer, Integer> uncreated = new HashMap<>();
 
     /** Where a copy goes. The log dir is empty while the broker has yet to choose it. */
     public record Place(int broker, Optional<String> logDir) {}
@@ -78,6 +79,7 @@ public final class DiskLedger {
     public void add(Copy copy) {
         toCome.merge(copy.place(), copy.remaining(), Long::sum);
         largest.merge(copy.place(), copy.size(), Math::max);
+        uncreated.merge(copy.place().broker(), copy.written() == 0 ? 1 : 0, Integer::sum);
     }
 
     /** Returns why a copy must not start; empty if it may, as on brokers that are too old to report their space. */
@@ -111,10 +113,14 @@ public final class DiskLedger {
         Place anywhere = new Place(broker, Optional.empty());
         List<LogDir> own = dirs.getOrDefault(broker, List.of());
         boolean allCordoned = own.stream().allMatch(LogDir::cordoned);
+        List<LogDir> open = own.stream()
+                .filter(dir -> dir.problem().isEmpty() && (allCordoned || !dir.cordoned()))
+                .toList();
         for (LogDir dir : own) {
             Place here = new Place(broker, Optional.of(dir.path()));
-            boolean open = allCordoned || !dir.cordoned();
-            List<Place> places = open ? List.of(here, anywhere) : List.of(here);
+            boolean mayBeChosen = (allCordoned || !dir.cordoned())
+                    && DiskSpace.placedBefore(dir.sizes().size(), open) <= uncreated.getOrDefault(broker, 0);
+            List<Place> places = mayBeChosen ? List.of(here, anywhere) : List.of(here);
             if (dir.problem().isPresent() || !places.contains(copy.place())) {
                 continue;
             }

@@ -2,13 +2,16 @@
 package io.quorate.reassignment.internal.disk;
 
 import io.quorate.cluster.LogDir;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
  * Whether copies fit on a disk, from the free space that its broker reports and the bytes still to come. Immutable.
  *
- * <p>Producers go on writing, so a reserve must stay free: a tenth of what is to come, and at least the size of the largest replica. What
- * leaves the disk is not credited, because Kafka deletes it later. Brokers before Kafka 3.3 report no space, and everything fits.
+ * <p>Producers go on writing, so a reserve must stay free: a tenth of what is to come, and at least the size of the largest replica,
+ * up to a tenth of the disk. That is enough, because a run cancels a copy that stops fitting.
+ *
+ * <p>What leaves the disk is not credited, because Kafka deletes it later. Brokers before Kafka 3.3 report no space, and everything fits.
  */
 public final class DiskSpace {
     /** A disk is filled beyond this only by replicas that must move and fit nowhere else. */
@@ -16,6 +19,10 @@ public final class DiskSpace {
 
     /** This part of a disk is harmless however full the disk is, as on a developer's machine. */
     public static final double NEGLIGIBLE = 0.01;
+
+    /** The rule, for messages. */
+    public static final String REQUIRED =
+            "its part of the incoming data, and a reserve: a tenth of that part or the largest replica, up to a tenth of the disk";
 
     private static final double LOG_DIR_RESERVE = 0.03;
     private static final long MIN_RESERVE = 16L << 20;
@@ -33,12 +40,13 @@ public final class DiskSpace {
 
     public static DiskSpace of(LogDir dir) {
         return dir.space()
-                .map(space -> new DiskSpace(space.usableBytes(), space.totalBytes(), UNLIMITED))
+                .map(space -> of(OptionalLong.of(space.usableBytes()), OptionalLong.of(space.totalBytes())))
                 .orElseGet(() -> new DiskSpace(UNLIMITED, 0, UNLIMITED));
     }
 
     public static DiskSpace of(OptionalLong free, OptionalLong total) {
-        return new DiskSpace(free.orElse(UNLIMITED), total.orElse(0), UNLIMITED);
+        long size = total.orElse(0);
+        return new DiskSpace(free.orElse(UNLIMITED), size, size > 0 ? size / 10 : UNLIMITED);
     }
 
     /** Limits the reserve for the largest replica to 3 % of the disk, because a broker has few other log dirs to choose from. */
@@ -52,6 +60,11 @@ public final class DiskSpace {
 
     public long total() {
         return total;
+    }
+
+    /** The most that is reserved for the growth of one replica. */
+    public long maxReplicaReserve() {
+        return maxReplicaReserve;
     }
 
     /** Whether both the size and the free space are known. */
@@ -80,6 +93,13 @@ public final class DiskSpace {
      */
     public long minReserve() {
         return Math.min(MIN_RESERVE, total / 50);
+    }
+
+    /** How many new replicas a broker places before it can choose a log dir that holds this many: it takes the one with the fewest. */
+    public static int placedBefore(int held, List<LogDir> open) {
+        return open.stream()
+                .mapToInt(dir -> Math.max(0, held - dir.sizes().size()))
+                .sum();
     }
 
     /** Whether a copy may start. {@code toCome} includes it. */

@@ -25,6 +25,7 @@ public final class IncomingBytes {
     private final long[] spare;
     private final long[] received;
     private final long[] largest;
+    private final long[] maxReserve;
     /** What a broker can receive until one of its log dirs is full, and until one passes {@link DiskSpace#HIGH_USAGE}. */
     private final long[] allUsable;
 
@@ -50,6 +51,7 @@ public final class IncomingBytes {
         this.usable = new long[cluster.brokers().size()];
         this.received = new long[usable.length];
         this.largest = new long[usable.length];
+        this.maxReserve = new long[usable.length];
         this.dirs = new int[usable.length];
         Arrays.fill(usable, UNKNOWN);
         this.spare = usable.clone();
@@ -75,6 +77,7 @@ public final class IncomingBytes {
                 if (maxUsage < 1) {
                     belowMax[broker] = Math.min(belowMax[broker], disk.roomUpTo(maxUsage));
                 }
+                maxReserve[broker] = Math.max(maxReserve[broker], disk.maxReplicaReserve());
                 usable[broker] = Math.min(usable[broker], free);
                 spare[broker] = Math.min(spare[broker], low);
                 allUsable[broker] = Math.min(allUsable[broker], until(free, own[dir], own, open));
@@ -135,8 +138,10 @@ public final class IncomingBytes {
     private boolean fitsByCount(int broker, long bytes) {
         long needed = received[broker] + bytes;
         long one = Math.max(bytes, largest[broker]);
-        return Math.max(one, needed / Math.max(1, dirs[broker])) + one <= usable[broker]
-                && DiskSpace.withReserve(needed, one) <= allUsable[broker]
+        // One of several log dirs may get a replica more than its part. The plan avoids that if it can choose.
+        long reserve = choices[broker].length > 0 ? one : Math.min(one, maxReserve[broker]);
+        return Math.max(one, needed / Math.max(1, dirs[broker])) + reserve <= usable[broker]
+                && DiskSpace.withReserve(needed, reserve) <= allUsable[broker]
                 && needed <= belowMax[broker];
     }
 

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan.internal.placement;
 
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.PlanWarning;
@@ -45,8 +46,7 @@ public final class PlacementFindings {
                 : ", or already hosts the request's limit of " + Text.count(task.topicCap, "replica") + " of the topic";
         return "each broker that could take a replica of " + name + " ("
                 + Text.bytes(Math.max(0, task.cluster.size(partition)))
-                + ") has too little free space in its log dirs (required in each: its part of the incoming data plus 10 %, and"
-                + " twice the largest replica)"
+                + ") has too little free space in its log dirs (required in each: " + DiskSpace.REQUIRED + ")"
                 + cap + ". Free space, add brokers or larger disks, or plan fewer topics at a time.";
     }
 

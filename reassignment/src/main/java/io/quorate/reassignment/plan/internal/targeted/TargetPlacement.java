@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan.internal.targeted;
 
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.LogDirRoom;
 import io.quorate.reassignment.plan.MovementBound;
@@ -196,7 +197,7 @@ public final class TargetPlacement {
                         cluster.brokers().get(broker).id(),
                         "it would receive " + Text.bytes(disks.received(broker)) + ", but its fullest log dir has "
                                 + Text.bytes(disks.usable(broker))
-                                + " free (required: its part of the incoming data plus 10 %, and twice the largest replica). Move fewer replicas,"
+                                + " free (required: " + DiskSpace.REQUIRED + "). Move fewer replicas,"
                                 + " or free disk space."));
             }
         }
