@@ -13,9 +13,16 @@ import java.util.Optional;
 
 /**
  * How much a run copies at the same time. Changing these makes a run gentler or faster; none of them makes it unsafe.
+ *
+ * <p>A throttled run copies at most three large replicas to or from a broker at a time, or one for each 50 MB/s of the throttle if that is
+ * more, because a copy never ends if its share of the throttle is below its write rate. It adds none while new records take an eighth
+ * of the broker's throttle, and measures that for 15 s after it starts a copy that needs a minute or more. A replica is large if it needs two
+ * seconds, and at least one poll interval, at the full throttle. Setting {@code replicasIntoBroker}, {@code replicasOutOfBroker},
+ * {@code partitionsInFlight} or {@code bytesIntoBroker} replaces this default.
  */
 public final class AdmissionLimits {
     private final Slots slots;
+    private final boolean limitsLargeCopies;
     private final int startsPerSecond;
     private final Pace pace;
     private final Order order;
@@ -37,6 +44,7 @@ public final class AdmissionLimits {
                 builder.withSmallInFlight,
                 builder.bytesIntoBroker,
                 builder.countsSmall ? -1 : Slots.ONE_FETCH);
+        this.limitsLargeCopies = !builder.countsSmall && !builder.hasTotalLimit;
         this.startsPerSecond = builder.startsPerSecond;
         this.pace = builder.pace;
         this.order = builder.order;
@@ -57,6 +65,7 @@ public final class AdmissionLimits {
         Comparator<Long> bySize = order == Order.SMALL_FIRST ? Comparator.naturalOrder() : Comparator.reverseOrder();
         return new RunContext.Limits(
                 slots,
+                limitsLargeCopies,
                 startsPerSecond,
                 otherPace.orElse(pace),
                 new MoveOrder.Policy(bySize, oneTopicAtATime),
@@ -75,6 +84,7 @@ public final class AdmissionLimits {
         private long bytesIntoBroker = Long.MAX_VALUE;
         private int startsPerSecond = 1_000;
         private boolean countsSmall;
+        private boolean hasTotalLimit;
         private boolean oneTopicAtATime;
         private Pace pace = Pace.ONE_REPLICA_AT_A_TIME;
         private Order order = Order.SMALL_FIRST;
@@ -84,6 +94,7 @@ public final class AdmissionLimits {
         /**
          * Sets how many replicas are copied to one broker at a time, however small they are. If not set, 20 of 64 MiB or
          * more, or as many smaller ones as have the same bytes. Those of up to 1 MiB come with one fetch and are not counted.
+         * A throttled run has a {@linkplain AdmissionLimits lower default} for large replicas.
          *
          * @param replicas 1 or more
          * @return this builder
@@ -120,6 +131,7 @@ public final class AdmissionLimits {
         public Builder partitionsInFlight(int partitions) {
             this.partitionsInFlight = positive("partitionsInFlight", partitions);
             this.withSmallInFlight = partitions;
+            this.hasTotalLimit = true;
             return this;
         }
 
@@ -136,6 +148,7 @@ public final class AdmissionLimits {
                 throw new IllegalArgumentException("bytesIntoBroker must be at least 1, not " + bytes);
             }
             this.bytesIntoBroker = bytes;
+            this.hasTotalLimit = true;
             return this;
         }
 

@@ -525,6 +525,9 @@ public final class ReassignmentExecutor {
          * for its window, a restart, the health of the cluster or other reassignments, does not count. A copy that still grows is
          * not cancelled, even if it {@linkplain #stallWarningAfter falls behind} its producers. If not set, 10 minutes.
          *
+         * <p>Nor is a copy cancelled that the run cannot observe, for example without a connection. The run waits six times as long
+         * to see it again. It then fails, and leaves its copies and their throttle to {@link ReassignmentExecutor#resume()}.
+         *
          * @param timeout positive
          * @return this builder
          * @throws IllegalArgumentException if it is not positive

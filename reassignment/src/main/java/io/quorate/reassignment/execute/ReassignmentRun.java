@@ -65,6 +65,9 @@ final class ReassignmentRun {
     private static final int MOST_ROUNDS = 15;
 
     private static final int MOST_UNFINISHED = 1_000;
+    private static final List<String> LEFT_RUNNING = List.of(
+            "copies in flight, throttles and cordons stay. Resume the run from its journal. Without one, plan again,"
+                    + " remove throttles with ThrottleJanitor, and delete cordoned.log.dirs of brokers that are to stay");
 
     private final RunContext context;
     private final Takeover takeover;
@@ -192,9 +195,13 @@ final class ReassignmentRun {
             } catch (JournalOwnershipException | ClaimException e) {
                 throw e;
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
+                failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
+                if (context.control().hasLostSight(e)) {
+                    return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
+                }
+                context.control().setCopying(false);
                 boolean clean = takeBackWhatHangs();
                 outcome = clean && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
-                failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
             }
             List<String> owed = cleanUp(outcome);
             if (outcome == Outcome.INCOMPLETE) {
@@ -205,12 +212,7 @@ final class ReassignmentRun {
             // Somebody else has taken over: from here on everything is theirs, the throttle too.
             return new Ending(Outcome.FAILED, List.of(), Optional.of(e));
         } catch (ClaimException e) {
-            return new Ending(
-                    Outcome.FAILED,
-                    List.of(
-                            "copies in flight, throttles and cordons stay. Resume the run from its journal. Without one, plan again,"
-                                    + " remove throttles with ThrottleJanitor, and delete cordoned.log.dirs of brokers that are to stay"),
-                    Optional.of(e));
+            return new Ending(Outcome.FAILED, LEFT_RUNNING, Optional.of(e));
         }
     }
 
@@ -224,6 +226,7 @@ final class ReassignmentRun {
 
     private Outcome carryOut() {
         boolean resumed = before.isResumable();
+        context.control().setCopying(resumed || !table.adopted().isEmpty());
         if (resumed) {
             context.throttle().resume(before);
         } else {
@@ -282,6 +285,7 @@ final class ReassignmentRun {
     }
 
     private Outcome finish() {
+        context.control().setCopying(logDirs.isCopying());
         boolean led = goal.electLeaders(table);
         context.reporter().enter(ReassignmentPhase.MOVING_LOG_DIRS);
         Optional<List<String>> refused = logDirs.run();

@@ -139,6 +139,7 @@ class FallingBehindTest {
             quota.idle.add(partition);
         }
         quota.inflow = 3_000_000;
+        rig.with(builder -> builder.pollInterval(Duration.ofSeconds(2)).limits(BusyJob.atATime(20)));
         rig.throttle = Optional.of(throttle);
         after(Duration.ofMinutes(10), rig::detach);
         var request = ReassignmentRequest.builder(ReassignmentGoal.replaceBroker(3, 4))

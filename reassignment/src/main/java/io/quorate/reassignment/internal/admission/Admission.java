@@ -62,11 +62,11 @@ public final class Admission {
 
     private Admission() {}
 
-    /** Adds what it chooses to the traffic. Every candidate that {@code fitsOnDisk} accepts is chosen. */
-    static List<Candidate> choose(
-            List<Candidate> candidates, Traffic traffic, int most, Predicate<Candidate> fitsOnDisk) {
+    /** Adds what it chooses to the traffic. Every candidate that {@code reserve} accepts is chosen. */
+    static List<Candidate> choose(List<Candidate> candidates, Traffic traffic, int most, Predicate<Candidate> reserve) {
         List<Candidate> chosen = new ArrayList<>();
-        Comparator<Pair> byLoad = Comparator.comparingDouble(pair -> traffic.load(pair.leader(), pair.adding()));
+        Comparator<Pair> byLoad = Comparator.comparingDouble((Pair pair) -> traffic.load(pair.leader(), pair.adding()))
+                .thenComparingDouble(pair -> traffic.sending(pair.leader()));
         for (Urgency urgency : Urgency.values()) {
             Map<Pair, Queue<Candidate>> waiting = new LinkedHashMap<>();
             for (Candidate each : candidates) {
@@ -81,7 +81,7 @@ public final class Admission {
                 if (next == null || !traffic.hasRoom(next.leader(), next.adding(), next.bytes())) {
                     // What is behind a large one waits with it: it would never get its turn otherwise.
                     waiting.remove(least.getKey());
-                } else if (fitsOnDisk.test(next)) {
+                } else if (reserve.test(next)) {
                     traffic.add(next.leader(), next.adding(), next.bytes());
                     chosen.add(next);
                 }

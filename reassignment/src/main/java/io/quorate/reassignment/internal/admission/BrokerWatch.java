@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.admission;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Partition;
 import io.quorate.internal.Partitions;
 import io.quorate.reassignment.internal.moves.Route;
@@ -25,6 +26,9 @@ public final class BrokerWatch {
     /** Enough for log recovery after a crash; meanwhile the copies hold the slots of their leaders. */
     private static final Duration MAX_EXTRA_GRACE = Duration.ofMinutes(30);
 
+    /** A longer time between two polls counts as this much, because a broker may have been back meanwhile. */
+    private static final Duration MAX_GAP = Duration.ofMinutes(2);
+
     private final Map<Integer, Long> since = new HashMap<>();
     private final Set<Integer> goneBefore;
     private final Duration grace;
@@ -47,8 +51,11 @@ public final class BrokerWatch {
         this.grace = grace;
     }
 
-    /** Takes a look. Who is there at the first one has been there forever, as far as anybody knows. */
-    public void look(Set<Integer> brokers, long nanos) {
+    /** Takes a poll, and returns the nanoseconds before it that do not count. The brokers of the first poll count as steady. */
+    @CanIgnoreReturnValue
+    public long look(Set<Integer> brokers, long nanos) {
+        long gap = looked ? Math.max(0, nanos - now - MAX_GAP.toNanos()) : 0;
+        since.replaceAll((node, time) -> time + gap);
         now = nanos;
         Set<Integer> changed = new HashSet<>(brokers);
         changed.removeAll(online);
@@ -61,6 +68,7 @@ public final class BrokerWatch {
         online = Set.copyOf(brokers);
         // A look may come from a broker that has not heard yet who is gone.
         goneBefore.removeIf(node -> isSteady(node, BACK));
+        return gap;
     }
 
     /** Takes the bytes that each broker would lose if its copies were cancelled. */

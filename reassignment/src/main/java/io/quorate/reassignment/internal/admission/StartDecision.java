@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -61,7 +62,8 @@ public record StartDecision(
             boolean onlySingleReplicas) {}
 
     /** Decides about moves that stand still; of those at most so many start. */
-    public Decision decide(List<ObservedMove> standing, View view, Slots slots, int most) {
+    public Decision decide(List<ObservedMove> standing, View view, Slots slots, LargeCopies large, int most) {
+
         boolean single = onlySingleReplicasAreLeft();
         Traffic traffic = traffic(view.ongoing(), single ? slots.careful() : slots);
         Decision found = new Decision(
@@ -73,9 +75,9 @@ public record StartDecision(
             }
         }
         found.start().sort(Comparator.comparingInt(candidate -> order.rank(candidate.move())));
+        Predicate<Candidate> fitsOnDisk = step -> reserveSpace(step, ledger, found);
         List<Candidate> chosen = order.choose(
-                found.start(),
-                steps -> Admission.choose(steps, traffic, most, step -> reserveSpace(step, ledger, found)));
+                found.start(), steps -> Admission.choose(steps, traffic, most, step -> large.admit(step, fitsOnDisk)));
         return new Decision(chosen, found.redirected(), found.impossible(), found.reasons(), single);
     }
 

@@ -54,6 +54,11 @@ final class Traffic {
         return load;
     }
 
+    /** How many slots of a leader are taken. */
+    double sending(int leader) {
+        return out.getOrDefault(leader, 0.0);
+    }
+
     private long bytesIn(int node) {
         return bytesIn.getOrDefault(node, 0L);
     }

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.moves;
 
 import java.time.Duration;
+import java.util.OptionalDouble;
 
 /**
  * Tells whether a copy gains on its leader. It counts only appended bytes, because retention shrinks the logs at different times.
@@ -16,6 +17,7 @@ final class Lag {
 
     private final TransferRate writes = new TransferRate();
     private final long began;
+    private long readAt;
     private long written;
     /** Relative to the start. */
     private long lag;
@@ -35,6 +37,7 @@ final class Lag {
 
     /** Takes what the leader and all {@code replicas} that copy have appended since the last poll. */
     void read(long byLeader, int replicas, long byReplicas, long nanos) {
+        readAt = nanos;
         written += byLeader;
         writes.read(written, nanos);
         lag += replicas * byLeader - byReplicas;
@@ -67,5 +70,9 @@ final class Lag {
 
     double writeRate() {
         return writes.bytesPerSecond();
+    }
+
+    OptionalDouble meanWriteRate() {
+        return isKnown(readAt) ? OptionalDouble.of(written * 1e9 / (readAt - began)) : OptionalDouble.empty();
     }
 }

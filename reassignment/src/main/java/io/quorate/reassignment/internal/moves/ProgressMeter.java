@@ -42,8 +42,8 @@ public final class ProgressMeter {
     /** The bytes that go one way. */
     private static final class Flow {
         private final TransferRate rate = new TransferRate();
-        /** How fast what is left shrinks: the rate, less what producers add. */
-        private final TransferRate net = new TransferRate();
+        /** How fast what is left shrinks: the rate, less what producers add. The pause between two copies must not add hours to an ETA. */
+        private final TransferRate net = new TransferRate(Duration.ofMinutes(10));
 
         private long done;
         private long total;
@@ -275,6 +275,23 @@ public final class ProgressMeter {
             }
         }
         return behind;
+    }
+
+    /** The mean write rate of a partition since its copy began, in bytes per second; empty in its first seconds. */
+    public OptionalDouble writeRate(int move) {
+        Copy copy = copies.get(move);
+        return copy == null ? OptionalDouble.empty() : copy.lag.meanWriteRate();
+    }
+
+    /** Whether one of these copies has the same leader or receiver as another partition's. */
+    public boolean sharesBroker(Set<PartitionProgress> some) {
+        Map<Flow, Integer> counts = new HashMap<>();
+        copies.values()
+                .forEach(copy -> throttled(copy).distinct().forEach(flow -> counts.merge(flow, 1, Integer::sum)));
+        return copies.values().stream()
+                .filter(copy -> some.contains(copy.progress))
+                .flatMap(this::throttled)
+                .anyMatch(flow -> counts.getOrDefault(flow, 0) > 1);
     }
 
     /** The flows of the present leader and the receiver, for each new replica. */

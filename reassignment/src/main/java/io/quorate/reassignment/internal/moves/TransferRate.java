@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.moves;
 
+import java.time.Duration;
 import java.util.OptionalDouble;
 
 /**
@@ -12,6 +13,8 @@ final class TransferRate {
     /** What one or two readings say is chance: a copy that has just begun has not its speed yet. */
     private static final int FEWEST_READINGS = 3;
 
+    private final double maxHalfLifeSeconds;
+    private double measuredSeconds;
     private long lastBytes;
     private long lastNanos;
     private boolean begun;
@@ -21,6 +24,15 @@ final class TransferRate {
 
     private double weights;
 
+    TransferRate() {
+        this(Duration.ZERO);
+    }
+
+    /** The half-life grows to a tenth of the measured time, up to {@code maxHalfLife}. */
+    TransferRate(Duration maxHalfLife) {
+        this.maxHalfLifeSeconds = (double) maxHalfLife.toSeconds();
+    }
+
     void read(long bytes, long nanos) {
         double seconds = begun ? (nanos - lastNanos) / 1e9 : 0;
         if (begun && seconds <= 0) {
@@ -28,7 +40,9 @@ final class TransferRate {
         }
         // Until something comes, it has not begun.
         if (begun && (readings > 0 || bytes > lastBytes)) {
-            double kept = Math.pow(0.5, seconds / HALF_LIFE_SECONDS);
+            measuredSeconds += seconds;
+            double halfLife = Math.max(HALF_LIFE_SECONDS, Math.min(maxHalfLifeSeconds, measuredSeconds / 10));
+            double kept = Math.pow(0.5, seconds / halfLife);
             weighted = weighted * kept + (bytes - lastBytes) / seconds * (1 - kept);
             weights = weights * kept + (1 - kept);
             readings++;

@@ -18,6 +18,12 @@ public final class CallErrors {
         return AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
     }
 
+    /** Whether Kafka could not be reached, also by a journal in a topic. */
+    static boolean isOutage(Throwable error) {
+        Throwable cause = error.getCause();
+        return mayPass(error) || (cause != null && isOutage(cause));
+    }
+
     /** Whether the call is denied or unsupported, or the client is closed, so that waiting cannot help. */
     public static boolean isFatal(Throwable error) {
         return isFatal(

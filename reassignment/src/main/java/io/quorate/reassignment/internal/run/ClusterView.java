@@ -9,6 +9,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.HealthGate;
 import io.quorate.reassignment.internal.admission.View;
+import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -51,6 +53,9 @@ final class ClusterView {
     private final Map<Section, Long> readAt = new EnumMap<>(Section.class);
     private final Map<Section, Long> fullyReadAt = new EnumMap<>(Section.class);
     private Map<Integer, List<LogDir>> logDirs = Map.of();
+    /** The brokers that answered the last request for log dirs. */
+    private Set<Integer> reporting = Set.of();
+
     private int page;
     private long skippedPages;
     /** What was under way when all log dirs were read, unless it has changed since. */
@@ -122,7 +127,22 @@ final class ClusterView {
             state.minInSyncReplicas(topic).ifPresent(value -> minIsr.put(topic, value));
         }
         logDirs = state.logDirs().orElse(logDirs);
+        if (sections.contains(Section.LOG_DIRS)) {
+            reporting = state.logDirs().orElse(Map.of()).keySet();
+        }
         return new View(state, Ongoing.in(state), logDirs, this::minIsr);
+    }
+
+    /** Names an online receiver whose copies may be growing unseen. */
+    Optional<String> unmeasured(List<ObservedMove> inFlight, Set<Integer> online) {
+        return unmeasured(inFlight.stream().flatMap(move -> move.reassignment().adding().stream()), online, reporting);
+    }
+
+    static Optional<String> unmeasured(Stream<Integer> receivers, Set<Integer> online, Set<Integer> reporting) {
+        return receivers
+                .filter(node -> online.contains(node) && !reporting.contains(node))
+                .findFirst()
+                .map(node -> "broker " + node + " has not reported the sizes of its copies");
     }
 
     private boolean isOnPage(String topic) {

@@ -10,6 +10,7 @@ public final class HaltException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ArrayList<String> reasons;
+    private boolean blind;
 
     /** Takes the activity that cannot continue, or {@code null} if the whole plan no longer fits the cluster. */
     public HaltException(@Nullable String activity, List<String> reasons) {
@@ -19,6 +20,17 @@ public final class HaltException extends RuntimeException {
 
     public static HaltException stalePlan(List<String> changes) {
         return new HaltException(null, changes);
+    }
+
+    /** Ends a run that could not observe its copies. */
+    static HaltException blind(String activity, List<String> reasons) {
+        HaltException halt = new HaltException(activity, reasons);
+        halt.blind = true;
+        return halt;
+    }
+
+    boolean isBlind() {
+        return blind;
     }
 
     public List<String> reasons() {

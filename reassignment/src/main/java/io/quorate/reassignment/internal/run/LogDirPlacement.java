@@ -95,6 +95,11 @@ public final class LogDirPlacement {
         return done ? Optional.of(List.copyOf(refused.values())) : Optional.empty();
     }
 
+    /** Whether a copy may be under way. */
+    public boolean isCopying() {
+        return !idle.containsAll(inFlight);
+    }
+
     /** Counts the moves that were read back as done. Empty if the plan has none. */
     public Optional<String> summary() {
         return Optional.of(moves.size())
@@ -153,7 +158,9 @@ public final class LogDirPlacement {
         if (!context.plan().moves().isEmpty()
                 && !(context.plan().request().goal() instanceof ReassignmentGoal.ExplicitTarget)) {
             // The planner chose these for new replicas. One that was rerouted or not copied needs no log dir here.
-            ask.removeIf(move -> current(state, move).isEmpty());
+            Set<Integer> silent = new HashSet<>(state.onlineBrokers());
+            silent.removeAll(state.logDirs().orElse(Map.of()).keySet());
+            ask.removeIf(move -> current(state, move).isEmpty() && !silent.contains(move.broker()));
         } else {
             moves.removeAll(unassigned(ask.stream()
                     .filter(move ->
@@ -180,6 +187,7 @@ public final class LogDirPlacement {
         pending.stream()
                 .filter(move -> reporting.contains(move.broker()))
                 .forEach(move -> (futures.containsKey(move) ? inFlight : idle).add(move));
+        context.control().setCopying(isCopying());
         LogDirAdmission.Decision decided = admission.poll(state, pending, futures);
         refused.putAll(decided.abandoned());
         stalls.poll(state.logDirs().orElse(Map.of()), futures, context.nanos());
@@ -222,9 +230,12 @@ public final class LogDirPlacement {
                 .ifPresent(text -> holding.add("the log dir copy of " + text));
         context.reporter().holding(holding);
         return new Look(
-                Stream.concat(obstacles.stream(), missing.stream()).toList(),
-                paused || context.claims().waitsForRival() ? RunControl.WAITING : List.of(missing, stalls.mark()),
-                Optional.empty());
+                        Stream.concat(obstacles.stream(), missing.stream()).toList(),
+                        paused || context.claims().waitsForRival()
+                                ? RunControl.WAITING
+                                : List.of(missing, stalls.mark()),
+                        Optional.empty())
+                .without(ClusterView.unmeasured(inFlight.stream().map(LogDirMove::broker), online, reporting));
     }
 
     private void request(List<LogDirMove> ask, Set<LogDirMove> running) {
@@ -233,6 +244,7 @@ public final class LogDirPlacement {
         // A broker that is at it already says yes to the same request.
         Map<LogDirMove, KafkaException> errors =
                 ask.isEmpty() ? Map.of() : context.gateway().moveLogDirs(ask);
+        context.control().setCopying(isCopying());
         // A request also cancels a copy of its replica to another log dir.
         var copying = running.stream().map(LogDirPlacement::replica).collect(Collectors.toSet());
         cancellation.warnOfRetention(ask.stream()

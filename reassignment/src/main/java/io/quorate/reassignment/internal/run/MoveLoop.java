@@ -10,6 +10,7 @@ import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.admission.BrokerWatch;
 import io.quorate.reassignment.internal.admission.DiskWatch;
 import io.quorate.reassignment.internal.admission.HealthGate;
+import io.quorate.reassignment.internal.admission.LargeCopies;
 import io.quorate.reassignment.internal.admission.MoveOrder;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.admission.StartDecision;
@@ -151,12 +152,15 @@ public final class MoveLoop {
             unseen.addAll(RunControl.unseen(state.topics()));
         }
         if (!unseen.isEmpty()) {
-            return new Look(unseen);
+            return Look.blind(unseen, unseen.size());
         }
         first = false;
-        brokers.look(state.onlineBrokers(), now);
+        stalls.excuse(brokers.look(state.onlineBrokers(), now));
         updateCordons(cluster);
         Observation seen = tracker.look(state, cluster.ongoing(), topics, now);
+        boolean undescribed = !state.topics().isComplete()
+                && table.count(MoveState.IN_FLIGHT) > seen.inFlight().size();
+        context.control().setCopying(undescribed || !seen.inFlight().isEmpty());
         state.logDirs().value().ifPresent(dirs -> brokers.failedDisks().update(dirs, seen.inFlight(), now));
         if (copies.isEmpty()) {
             gate = view.examine(
@@ -180,7 +184,7 @@ public final class MoveLoop {
                 .limit(3)
                 .forEach(holding::add);
         uncancelled.stream().limit(3).forEach(holding::add);
-        List<Candidate> chosen = claimed(admit(seen.standing(), cluster, holding), inFlight);
+        List<Candidate> chosen = claimed(admit(seen.standing(), inFlight, cluster, holding), inFlight);
         checkReceivers(state, chosen, inFlight);
         holding.addAll(context.claims().reasons());
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
@@ -197,6 +201,7 @@ public final class MoveLoop {
         if (flying == 0) {
             order.turnOver();
         } else {
+            context.control().setCopying(true);
             order.restart();
         }
 
@@ -212,10 +217,13 @@ public final class MoveLoop {
                 ? new RunControl.News(() -> areInFlightAtMost(flying * 3 / 4), 0)
                 : new RunControl.News(() -> areInFlightAtMost(0), 20 * lookNanos);
         List<String> missing = table.isSettled() ? List.of() : missing(inFlight, holding);
-        return new Look(
-                missing,
-                conflict.isPresent() || (flying == 0 && context.claims().waitsForRival()) ? RunControl.WAITING : mark(),
-                flying > 0 ? Optional.of(news) : Optional.empty());
+        Object mark =
+                conflict.isPresent() || (flying == 0 && context.claims().waitsForRival()) ? RunControl.WAITING : mark();
+        return new Look(missing, mark, flying > 0 ? Optional.of(news) : Optional.empty())
+                .without(
+                        undescribed
+                                ? Optional.of("the topics of some copies cannot be described")
+                                : view.unmeasured(inFlight, brokers.online()));
     }
 
     /** A rollback returns to the original brokers, whatever they keep. */
@@ -353,7 +361,8 @@ public final class MoveLoop {
     }
 
     /** Returns what may start now, and adds to {@code holding} why the rest may not. */
-    private List<Candidate> admit(List<ObservedMove> standing, View seen, List<String> holding) {
+    private List<Candidate> admit(
+            List<ObservedMove> standing, List<ObservedMove> inFlight, View seen, List<String> holding) {
         List<String> closed = context.control().windowReasons();
         holding.addAll(closed);
         if (context.control().requested() == Stop.DRAIN && !isGoingBack()) {
@@ -371,8 +380,11 @@ public final class MoveLoop {
                                             .replicas()
                                             .containsAll(move.route().to()))
                             .toList();
-            Decision decided =
-                    decision.decide(allowed, seen, gate.slots(context.limits().slots()), rate.allowed(context.nanos()));
+            LargeCopies large = context.largeCopies();
+            inFlight.forEach(move -> large.addRunning(
+                    move, table.bytes(move.number()), meter.writeRate(move.number()), brokers.online()));
+            Decision decided = decision.decide(
+                    allowed, seen, gate.slots(context.limits().slots()), large, rate.allowed(context.nanos()));
             RunHistory.amend(
                     context.journal(),
                     table,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.reassignment.internal.admission.LargeCopies;
 import io.quorate.reassignment.internal.admission.MoveOrder;
 import io.quorate.reassignment.internal.admission.Slots;
 import io.quorate.reassignment.internal.moves.Route.Pace;
@@ -36,6 +37,7 @@ public record RunContext(
     /** The settings of {@code AdmissionLimits} and of the executor that a run goes by. */
     public record Limits(
             Slots slots,
+            boolean limitsLargeCopies,
             int startsPerSecond,
             Pace pace,
             MoveOrder.Policy order,
@@ -50,5 +52,10 @@ public record RunContext(
 
     public Instant now() {
         return control.time().now();
+    }
+
+    /** Returns a new count of large copies, for the throttle that applies now. */
+    LargeCopies largeCopies() {
+        return new LargeCopies(throttle.rate().filter(rate -> limits.limitsLargeCopies()), control.pollInterval());
     }
 }

@@ -49,6 +49,9 @@ public final class RunControl {
     /** It is also this part of the whole run: who has copied for hours does not look ten times a second. */
     private static final int PART_OF_RUN = 100;
 
+    /** For this many stall timeouts, a run waits to see its copies again. It could neither cancel nor clean up meanwhile. */
+    private static final int BLIND_TIMEOUTS = 6;
+
     /** How long to wait after the n-th look in a row that got no answer: a cluster in trouble is not to be hammered. */
     private static final IntervalFunction BACKOFF = RequiredJar.RESILIENCE4J.call(
             () -> IntervalFunction.ofExponentialRandomBackoff(Duration.ofMillis(250), 1.5, 0.3, Duration.ofSeconds(5)));
@@ -76,7 +79,19 @@ public final class RunControl {
         public Look(List<String> missing) {
             this(missing, List.copyOf(missing), Optional.empty());
         }
+
+        /** Returns a poll that could not see what it waits for. */
+        static Look blind(List<String> missing, Object mark) {
+            return new Look(missing, new Blind(mark), Optional.empty());
+        }
+
+        /** Marks this poll as blind if a part was {@code unseen}. Progress in the rest still counts. */
+        Look without(Optional<String> unseen) {
+            return unseen.isEmpty() || mark == WAITING ? this : new Look(List.of(unseen.get()), new Blind(mark), news);
+        }
     }
+
+    private record Blind(Object mark) {}
 
     /** A question that is cheap to ask, and how long the next look may be put off while the answer is no. */
     public record News(BooleanSupplier isThere, long patienceNanos) {}
@@ -93,6 +108,7 @@ public final class RunControl {
     private volatile boolean cancelled;
 
     private final long began;
+    private boolean copying;
     private Duration stallWarningAfter = THROTTLE_PAUSE;
     private Consumer<List<String>> stalls = reasons -> {};
 
@@ -138,6 +154,20 @@ public final class RunControl {
 
     public Duration stallTimeout() {
         return stallTimeout;
+    }
+
+    Duration pollInterval() {
+        return poll;
+    }
+
+    /** Notes whether copies were under way when the run last knew. */
+    public void setCopying(boolean copying) {
+        this.copying = copying;
+    }
+
+    /** Whether a failure only means that the run has lost sight of copies, which may well be healthy. */
+    public boolean hasLostSight(Throwable failure) {
+        return copying && (failure instanceof HaltException halt ? halt.isBlind() : CallErrors.isOutage(failure));
     }
 
     public @Nullable Stop requested() {
@@ -287,6 +317,11 @@ public final class RunControl {
         private @Nullable Object mark;
         private long lastMoved = time.nanos();
         private long lastExcused = lastMoved;
+        private long lastPoll = lastMoved;
+
+        /** The nanoseconds without progress that count towards the timeout. */
+        private long idle;
+
         private int unanswered;
         private boolean waitedForNews;
         private boolean stalled;
@@ -302,12 +337,14 @@ public final class RunControl {
             if (found.missing().isEmpty()) {
                 return true;
             }
-            long now = time.nanos();
             note(found);
-            if (now - lastExcused > stallTimeout.toNanos()) {
-                List<String> reasons = new ArrayList<>(List.of("No progress for " + Text.duration(stallTimeout)));
+            boolean blind = copying && found.mark() instanceof Blind;
+            Duration limit = stallTimeout.multipliedBy(blind ? BLIND_TIMEOUTS : 1);
+            if (Duration.ofNanos(idle).compareTo(limit) > 0) {
+                List<String> reasons = new ArrayList<>(List.of(
+                        (blind ? "The copies could not be observed for " : "No progress for ") + Text.duration(limit)));
                 found.missing().stream().limit(10).forEach(reasons::add);
-                throw new HaltException(what, reasons);
+                throw blind ? HaltException.blind(what, reasons) : new HaltException(what, reasons);
             }
             waitedForNews = found.news().isPresent();
             found.news().ifPresent(this::awaitNews);
@@ -324,6 +361,10 @@ public final class RunControl {
                 lastExcused = now;
                 waiting.accept(found.missing());
             }
+            // A process that was suspended has seen nothing, so one gap between polls must not cancel copies.
+            long step = copying ? Math.min(now - lastPoll, stallTimeout.toNanos() / 2) : now - lastPoll;
+            idle = lastExcused == now ? 0 : idle + step;
+            lastPoll = now;
             reportStall(now - lastExcused > stallWarningAfter.toNanos() ? found.missing() : List.of());
         }
 
@@ -355,7 +396,7 @@ public final class RunControl {
                         ? unseen.gap().describe()
                         : Reasons.causedBy("Kafka returned a retriable error: " + e.getMessage(), e);
                 // The message of a timeout has timestamps, which must not count as progress.
-                return new Look(List.of(reason), e.getClass(), Optional.empty());
+                return Look.blind(List.of(reason), e.getClass());
             }
         }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -18,6 +19,10 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Tells copies that are stuck from copies that are held back on purpose, or whose receiver restarts. Not thread-safe. */
 final class StallWatch {
+    private static final String FEWER =
+            ". Or copy fewer at a time: close the run, cancel its copies (Reassignments.cancel), and resume it"
+                    + " with lower replicasIntoBroker and replicasOutOfBroker (AdmissionLimits)";
+
     private final RunContext context;
     private final ProgressMeter meter;
     private final Set<TopicPartition> reported = new HashSet<>();
@@ -55,6 +60,11 @@ final class StallWatch {
         reported.retainAll(stalled);
     }
 
+    /** Leaves out a time in which the run did not see the cluster. */
+    void excuse(long nanos) {
+        grownAt = Math.min(grownAt + nanos, context.nanos());
+    }
+
     /** Returns how old sizes may get without causing a stall; empty if one is near, which the cluster's health may excuse. */
     Optional<Duration> maxSizeAge(long now) {
         Duration third = Collections.min(List.of(
@@ -64,7 +74,8 @@ final class StallWatch {
     }
 
     Optional<String> fallingBehind(Set<Integer> online) {
-        return advice.describe(context, meter.behindFor(context.limits().stalledAfter(), online));
+        Map<PartitionProgress, Double> behind = meter.behindFor(context.limits().stalledAfter(), online);
+        return advice.describe(context, behind).map(text -> meter.sharesBroker(behind.keySet()) ? text + FEWER : text);
     }
 
     /** Names the offline brokers that stay in partitions in flight. */
