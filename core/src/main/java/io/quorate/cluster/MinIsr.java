@@ -156,6 +156,11 @@ public final class MinIsr {
         return Optional.empty();
     }
 
+    /** {@return whether every broker whose configs were read is known to cap the value at the number of replicas} */
+    public boolean isCapped() {
+        return allCap || (!brokers.isEmpty() && brokers.keySet().stream().allMatch(id -> caps(id).orElse(false)));
+    }
+
     /** Brokers have {@code telemetry.max.bytes} since 3.7. Only one that reports the other key is known not to hide its configs. */
     private Optional<Boolean> caps(int broker) {
         ConfigSet own = brokers.get(broker);

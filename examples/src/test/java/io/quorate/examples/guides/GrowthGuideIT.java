@@ -37,6 +37,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,7 +46,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -158,6 +163,17 @@ class GrowthGuideIT {
         fillAndRetireTheFourth();
     }
 
+    @Test
+    void beforeKafka37NewTopicsStayWritableAndTheSecondRunRaisesTheDefault() throws Throwable {
+        release = "3.6.2";
+        startTheFirstNode(() -> own.firstWithZooKeeper());
+        own.copyWithZooKeeper(2, 3);
+        growWithoutATopology(ConfigChange.of(own.replicationDefaults(), Set.of()));
+
+        assertThat(printed).containsSubsequence("is not raised yet", "as the cluster default");
+        assertNothingLost();
+    }
+
     /** The order in which files for a new cluster bring it down: node 1 gets its new files too, and is up last. */
     @Test
     void onKafka39ItGrowsAlthoughEveryNodeGetsItsNewFilesAtOnce() throws Throwable {
@@ -198,8 +214,29 @@ class GrowthGuideIT {
         hosts.start(2, 3);
         awaitBrokers(1, 2, 3);
         run(sample("DurabilityPlan plan"), Map.of());
+        assertANewTopicIsWritable("between");
         restart(UpgradeRequest.restart().onlyNodes(Set.of(1)).change(change));
+        run(sample("DurabilityPlan plan"), Map.of());
         awaitEveryReplicaInSync(1, 2, 3);
+        for (String id : List.of("1", "2", "3")) {
+            assertMinIsrIsTwo(new ConfigResource(ConfigResource.Type.BROKER, id));
+        }
+        assertMinIsrIsTwo(new ConfigResource(ConfigResource.Type.TOPIC, "between"));
+        assertANewTopicIsWritable("after");
+    }
+
+    private void assertMinIsrIsTwo(ConfigResource resource) throws Exception {
+        Await.until(() -> assertThat(admin.describeConfigs(List.of(resource)).all().get().values())
+                .map(config -> config.get("min.insync.replicas").value())
+                .containsExactly("2"));
+    }
+
+    private void assertANewTopicIsWritable(String topic) throws Exception {
+        admin.createTopics(List.of(new NewTopic(topic, Optional.empty(), Optional.empty()))).all().get();
+        Map<String, Object> settings = Map.of("bootstrap.servers", addresses(1, 2, 3), "acks", "all");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            assertThat(producer.send(new ProducerRecord<>(topic, "record"))).succeedsWithin(LONG);
+        }
     }
 
     private void raiseTheRetention() throws Exception {

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Configs by which a broker will make topics later, and which cannot be changed while it runs. */
@@ -12,9 +13,11 @@ final class ConfigAdvice {
     /** A config, and the internal topic that is made by it; "" for topics of the users. */
     private record Key(String name, String topic) {}
 
+    private static final Key DEFAULT_FACTOR = new Key("default.replication.factor", "");
+    private static final Key OFFSETS_FACTOR = new Key("offsets.topic.replication.factor", "__consumer_offsets");
     private static final List<Key> FACTORS = List.of(
-            new Key("default.replication.factor", ""),
-            new Key("offsets.topic.replication.factor", "__consumer_offsets"),
+            DEFAULT_FACTOR,
+            OFFSETS_FACTOR,
             new Key("transaction.state.log.replication.factor", "__transaction_state"),
             new Key("share.coordinator.state.topic.replication.factor", "__share_group_state"));
     private static final List<Key> MIN_ISRS = List.of(
@@ -29,8 +32,23 @@ final class ConfigAdvice {
         return advice;
     }
 
-    private static List<DurabilityAdvice> below(int wanted, List<Key> keys, ClusterState state) {
-        List<DurabilityAdvice> advice = new ArrayList<>();
+    /** Why the default min ISR must stay below the policy for now, and what to do; empty if raising it harms no future topic. */
+    static Optional<String> whyDefaultMinIsrMustWait(DurabilityPolicy policy, ClusterState state) {
+        int wanted = policy.minInSyncReplicas();
+        // The other internal topics are created with a min ISR of their own.
+        List<String> needed = below(wanted, List.of(DEFAULT_FACTOR, OFFSETS_FACTOR), state).stream()
+                .map(low -> low.key() + "=" + policy.replicationFactor())
+                .toList();
+        if (needed.isEmpty() || state.minIsr().isCapped() || state.minIsr().lowestDefault().orElse(wanted) >= wanted) {
+            return Optional.empty();
+        }
+        return Optional.of("The default min.insync.replicas is not raised yet, because before Kafka 3.7 a new topic with fewer than "
+                + wanted + " replicas would reject every write with acks=all. Set " + String.join(" and ", needed)
+                + " on every node, restart those that changed, and run a new durability plan.");
+    }
+
+    private static List<DurabilityAdvice.StaticBrokerConfig> below(int wanted, List<Key> keys, ClusterState state) {
+        List<DurabilityAdvice.StaticBrokerConfig> advice = new ArrayList<>();
         for (Key key : keys) {
             OptionalInt lowest = state.brokerConfigs().orElse(Map.of()).values().stream()
                     .flatMapToInt(configs -> configs.intValue(key.name()).stream())

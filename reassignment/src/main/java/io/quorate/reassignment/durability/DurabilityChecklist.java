@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
 /**
  * Does a cluster meet a policy? Read from the cluster as it was seen, not from what a plan meant to do.
  *
+ * <p>Before Kafka 3.7, the default {@code min.insync.replicas} is not required while it would make new topics reject writes. Its line then
+ * judges the existing topics, including those created during a run, and says what remains to be done.
+ *
  * @param lines the answers, one for each question; a question that could not be answered is not met
  */
 public record DurabilityChecklist(List<Line> lines) {
@@ -128,10 +131,12 @@ public record DurabilityChecklist(List<Line> lines) {
         OptionalInt lowest = state.brokerConfigs().orElse(Map.of()).values().stream()
                 .mapToInt(configs -> configs.intValue("min.insync.replicas").orElse(0))
                 .min();
+        Optional<String> deferred = ConfigAdvice.whyDefaultMinIsrMustWait(policy, state);
         String seen = topics.size() - bad.size() + " of " + Text.count(topics.size(), "topic")
                 + (bad.isEmpty() ? "" : ", first mismatch: " + bad.get(0)) + "; broker default "
-                + (lowest.isPresent() ? lowest.getAsInt() : "unknown");
-        boolean met = bad.isEmpty() && lowest.orElse(0) >= wanted;
+                + (lowest.isPresent() ? lowest.getAsInt() : "unknown")
+ + deferred.map(why -> ". " + why).orElse("");
+        boolean met = bad.isEmpty() && (lowest.orElse(0) >= wanted || deferred.isPresent());
         Observed<?> needed = state.topicConfigs().isComplete() ? state.brokerConfigs() : state.topicConfigs();
         return line("min.insync.replicas " + wanted + " everywhere", needed, met, seen);
     }

@@ -38,7 +38,8 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>The partitions of all topics, internal ones too, get the replicas they lack. Replicas that are there stay.
  *   <li>Every replica is in the ISR.
  *   <li>Only then {@code min.insync.replicas} is raised, per topic and as the cluster's default: raised earlier it would
- *       stop every {@code acks=all} producer of a partition whose ISR is not full yet.
+ *       stop every {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the default is left
+ *       alone while brokers would create topics with fewer replicas than that, because those would reject such writes.
  *   <li>Where the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, {@code min.insync.replicas} that is
  *       above it is lowered, and only then replicas are taken away: the other way round producers would stop.
  *   <li>Preferred leaders are spread and elected.

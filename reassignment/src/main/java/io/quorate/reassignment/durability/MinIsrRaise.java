@@ -48,19 +48,19 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
         });
         OptionalInt lowest = state.minIsr().lowestDefault();
         if (lowest.isPresent() && lowest.getAsInt() < wanted) {
-            if (harmed.isEmpty()) {
-                steps.add(new DurabilityStep.RaiseDefaultMinIsr(lowest.getAsInt(), wanted));
-            } else {
+            if (!harmed.isEmpty()) {
                 advice.add(new DurabilityAdvice.DefaultMinIsrKept(lowest.getAsInt(), wanted, harmed));
+            } else if (ConfigAdvice.whyDefaultMinIsrMustWait(policy, state).isEmpty()) {
+                steps.add(new DurabilityStep.RaiseDefaultMinIsr(lowest.getAsInt(), wanted));
             }
         }
         return new MinIsrRaise(steps, advice);
     }
 
-    /** The pins and Kafka bugs that come with raising the default. A run raises a broker's own value on that broker. */
+    /** Why the default must wait, or the pins and Kafka bugs that come with raising it. A run raises a broker's own value on that broker. */
     List<String> notes(DurabilityPolicy policy, ClusterState state) {
         if (steps.stream().noneMatch(DurabilityStep.RaiseDefaultMinIsr.class::isInstance)) {
-            return List.of();
+            return ConfigAdvice.whyDefaultMinIsrMustWait(policy, state).stream().toList();
         }
         int wanted = policy.minInSyncReplicas();
         Map<String, Map<String, String>> writes = new HashMap<>();

@@ -8,6 +8,7 @@ import static io.quorate.reassignment.plan.States.withDefaultMinIsr;
 import static io.quorate.reassignment.plan.States.withMinIsr;
 import static io.quorate.reassignment.plan.States.withTopic;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
@@ -21,6 +22,8 @@ import io.quorate.reassignment.durability.DurabilityStep.RaiseMinIsr;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MinIsrRaiseTest {
     private static final DurabilityPolicy POLICY = DurabilityPolicy.builder().build();
@@ -34,6 +37,62 @@ class MinIsrRaiseTest {
 
         assertThat(MinIsrRaise.plan(POLICY, state).steps())
                 .containsExactly(new RaiseMinIsr("a", idOf("a"), 1, 2), new RaiseDefaultMinIsr(1, 2));
+    }
+
+    /** Three brokers before Kafka 3.7, of which the first has one more setting. */
+    private static ClusterState oldCluster(String key, String value) {
+        ClusterState state = withTopic(cluster(1, 2, 3), "a", List.of(1, 2, 3)).toBuilder()
+                .features(Observed.present(new ClusterFeatures(Map.of())))
+                .build();
+        for (int node = 1; node <= 3; node++) {
+            state = withBrokerConfig(state, node, "inter.broker.protocol.version", "3.6-IV2");
+        }
+        return withBrokerConfig(state, 1, key, value);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default.replication.factor", "offsets.topic.replication.factor"})
+    void beforeKafka37TheDefaultWaitsUntilNewTopicsGetEnoughReplicas(String key) {
+        DurabilityPolicy policy = DurabilityPolicy.builder().controllers(1).build();
+        ClusterState state = oldCluster(key, "1");
+        ClusterState done = withMinIsr(state, "a", 2, Source.DYNAMIC_TOPIC);
+        ClusterState restarted = withBrokerConfig(done, 1, key, "2");
+        String remedy = "Set " + key + "=3 on every node";
+
+        assertThat(MinIsrRaise.plan(policy, state).steps()).containsExactly(new RaiseMinIsr("a", idOf("a"), 1, 2));
+        assertThat(DurabilityPlanner.targeting(policy).plan(state).describe()).contains(remedy);
+        assertThat(DurabilityChecklist.of(policy, state).isMet()).isFalse();
+        assertThat(DurabilityChecklist.of(policy, done).describe()).contains(remedy).doesNotContain("FAIL");
+        assertThat(DurabilityChecklist.of(policy, restarted).isMet()).isFalse();
+        assertThat(MinIsrRaise.plan(policy, restarted).steps()).containsExactly(new RaiseDefaultMinIsr(1, 2));
+    }
+
+    @Test
+    void theDefaultWaitsForTheLastOldBroker() {
+        ClusterState state = oldCluster("default.replication.factor", "1");
+        for (int node = 1; node <= 3; node++) {
+            assertThat(MinIsrRaise.plan(POLICY, state).steps()).doesNotContain(new RaiseDefaultMinIsr(1, 2));
+            state = withBrokerConfig(state, node, "telemetry.max.bytes", "1048576");
+        }
+        assertThat(MinIsrRaise.plan(POLICY, state).steps()).contains(new RaiseDefaultMinIsr(1, 2));
+    }
+
+    @Test
+    void theDefaultDoesNotWaitForInternalTopicsThatExistOrHaveTheirOwnMinIsr() {
+        assertThat(List.of(
+                        withTopic(oldCluster("offsets.topic.replication.factor", "1"), "__consumer_offsets", List.of(1)),
+                        oldCluster("transaction.state.log.replication.factor", "1")))
+                .allSatisfy(state -> assertThat(MinIsrRaise.plan(POLICY, state).steps()).contains(new RaiseDefaultMinIsr(1, 2)));
+    }
+
+    @Test
+    void aStoredPlanWithTheHarmfulStepOpensWithoutItAndIsOutdated() {
+        DurabilityPlan stored = DurabilityPlanner.targeting(POLICY).plan(oldCluster("default.replication.factor", "3"));
+
+        DurabilityPlan rest = DurabilityPlanner.following(stored.toJson()).plan(oldCluster("default.replication.factor", "1"));
+
+        assertThat(stored.facts()).as("a resumed run needs no new approval").containsAllEntriesOf(rest.facts());
+        assertThatThrownBy(() -> rest.requireSameAs(stored.toJson())).hasMessageContaining("default min.insync.replicas");
     }
 
     @Test
