@@ -173,8 +173,8 @@ public sealed interface UnsafeReason extends Finding {
         public Explanation explain() {
             return new Explanation(
                     "node " + nodeId,
-                    "has not kept up with the metadata log for " + behind.toSeconds()
-                            + " s; it may be dead, although it is still in ISRs.",
+                    "has not kept up with the metadata log for " + Text.elapsed(behind)
+                            + "; it may be dead, although it is still in ISRs.",
                     "Wait until it has caught up, or restart it.");
         }
     }

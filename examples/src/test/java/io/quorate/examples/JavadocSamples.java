@@ -156,7 +156,7 @@ final class JavadocSamples {
                 .journal(FileJournal.in(Path.of("reassignments"))) // after a crash, start the same plan again
                 .build();
         try (ReassignmentExecution run = executor.start(plan)) {
-            run.await(Duration.ofHours(6)).requireSuccess();
+            run.await(Duration.ofDays(3)).requireSuccess();
         }
         // ReassignmentExecutor end
 
@@ -166,7 +166,7 @@ final class JavadocSamples {
                 .replicas(moves -> moves.journal(FileJournal.in(Path.of("reassignments"))))
                 .build();
         try (DurabilityExecution run = durability.start(steps)) {
-            run.await(Duration.ofHours(6)).requireSuccess();
+            run.await(Duration.ofDays(3)).requireSuccess();
         }
         // DurabilityExecutor end
     }

@@ -53,7 +53,7 @@ final class OnCallGuide {
                 .journal(FileJournal.in(Path.of("target/reassignment-journal")));
         ReassignmentPlan plan = moves.plan(ReassignmentGoal.decommission(4));
         System.out.println(plan.describe());
-        moves.start(plan).await(Duration.ofHours(12)).requireSuccess();
+        moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
         moves.unregister(4);
     }
 
@@ -64,7 +64,7 @@ final class OnCallGuide {
         DurabilityPlan plan =
                 moves.plan(DurabilityPolicy.builder().retire(Set.of(4)).build());
         System.out.println(plan.describe());
-        moves.start(plan).await(Duration.ofHours(12)).requireSuccess();
+        moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
     }
 
     static void relieveTheDisk(Quorate quorate) {
@@ -73,7 +73,7 @@ final class OnCallGuide {
                 .journal(FileJournal.in(Path.of("target/reassignment-journal")));
         ReassignmentPlan plan = moves.plan(ReassignmentGoal.relieveDisks(0.8));
         System.out.println(plan.describe());
-        moves.start(plan).await(Duration.ofHours(12)).requireSuccess();
+        moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
     }
 
     static void shortenRetention(Quorate quorate) {
@@ -89,7 +89,7 @@ final class OnCallGuide {
                 .journal(FileJournal.in(Path.of("target/reassignment-journal")));
         ReassignmentPlan plan = moves.plan(ReassignmentGoal.repairLogDirs());
         System.out.println(plan.describe());
-        System.out.println(moves.start(plan).await(Duration.ofHours(12)).describe());
+        System.out.println(moves.start(plan).await(Duration.ofDays(3)).describe());
     }
 
     static void showTheRecord(Quorate quorate) {

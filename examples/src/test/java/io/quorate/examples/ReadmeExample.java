@@ -33,7 +33,7 @@ final class ReadmeExample {
         DurabilityPolicy policy = DurabilityPolicy.builder().build(); // 3 replicas, 2 in sync, 3 controllers
         DurabilityPlan plan = moves.plan(policy);
         System.out.println(plan.describe()); // nothing has been changed yet
-        moves.start(plan).await(Duration.ofHours(1)).requireSuccess();
+        moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
         // README end
     }
 

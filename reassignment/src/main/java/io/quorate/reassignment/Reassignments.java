@@ -48,7 +48,7 @@ import org.apache.kafka.common.TopicPartition;
  *         .throttle(DataRate.ofMegabytesPerSecond(50))
  *         .journal(FileJournal.in(Path.of("reassignments")));
  *
- * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofHours(6)).requireSuccess();
+ * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofDays(3)).requireSuccess();
  * }</pre>
  *
  * <p>Each setting returns a new instance, and applies to both kinds of plan. For timeouts and other settings, use {@link

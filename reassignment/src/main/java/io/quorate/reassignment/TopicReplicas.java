@@ -164,7 +164,7 @@ public final class TopicReplicas implements TopicReassigner {
         /** In one line, because each topic of the run gets it. */
         private static String describe(ReassignmentResult result) {
             List<String> parts = new ArrayList<>();
-            parts.add(result.outcome() + " after " + result.took().toSeconds() + " s: "
+            parts.add(result.outcome() + " after " + Text.elapsed(result.took()) + ": "
                     + result.progress().count(MoveState.DONE) + " of "
                     + Text.count(result.progress().total(), "partition") + " reassigned");
             result.failure().ifPresent(failure -> parts.add(String.valueOf(failure.getMessage())));

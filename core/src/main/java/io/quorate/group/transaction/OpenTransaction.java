@@ -61,9 +61,8 @@ public record OpenTransaction(
      */
     public String describe(Instant now) {
         return partition + " from offset " + firstOffset + ": " + standing + " for "
-                + (since.isAfter(now)
-                        ? "an unknown time"
-                        : Duration.between(since, now).toMinutes() + " min") + ", producer " + writer.producerId()
+                + (since.isAfter(now) ? "an unknown time" : Text.duration(Duration.between(since, now))) + ", producer "
+                + writer.producerId()
                 + " epoch "
                 + writer.epoch()
                 + writer.transactionalId()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.group;
 
+import io.quorate.internal.text.Text;
 import java.time.Duration;
 
 /**
@@ -27,9 +28,9 @@ public record LagTime(Duration atLeast, boolean exact) {
     /**
      * Returns it for people.
      *
-     * @return for example {@code at least 90 s}
+     * @return for example {@code at least 45 s}
      */
     public String describe() {
-        return (exact ? "" : "at least ") + atLeast.toSeconds() + " s";
+        return (exact ? "" : "at least ") + Text.elapsed(atLeast);
     }
 }

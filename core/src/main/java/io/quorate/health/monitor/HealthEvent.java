@@ -3,6 +3,7 @@ package io.quorate.health.monitor;
 
 import io.quorate.health.HealthStatus;
 import io.quorate.health.group.GroupStatus;
+import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -222,7 +223,7 @@ public sealed interface HealthEvent {
     record ClusterBack(Instant at, Duration silentFor) implements HealthEvent {
         @Override
         public String describe() {
-            return "the cluster is responding again after " + silentFor.toSeconds() + " s";
+            return "the cluster is responding again after " + Text.elapsed(silentFor);
         }
     }
 }

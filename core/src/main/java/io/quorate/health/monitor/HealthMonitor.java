@@ -7,6 +7,7 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.TopicReadiness.Status;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.Map;
@@ -138,8 +139,8 @@ public final class HealthMonitor implements AutoCloseable {
         }
         Duration silent = Duration.ofNanos(time.nanos() - lastSign);
         return silent.compareTo(settings.stuckAfter()) > 0
-                ? ProbeAnswer.no("the monitor thread has made no progress for " + silent.toSeconds()
-                        + " s: a listener may be stuck")
+                ? ProbeAnswer.no("the monitor thread has made no progress for " + Text.elapsed(silent)
+                        + ": a listener may be stuck")
                 : ProbeAnswer.yes("the monitor polls the cluster every "
                         + settings.interval().toMillis() + " ms");
     }
@@ -206,7 +207,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
         Duration age = Duration.ofNanos(time.nanos() - last.begun());
         return age.compareTo(settings.staleAfter()) > 0
-                ? Optional.of("the last snapshot is " + age.toSeconds() + " s old, and the limit is "
+                ? Optional.of("the last snapshot is " + Text.elapsed(age) + " old, and the limit is "
                         + settings.staleAfter().toMillis() + " ms" + cause())
                 : Optional.empty();
     }

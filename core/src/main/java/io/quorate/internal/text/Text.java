@@ -119,11 +119,11 @@ public final class Text {
                 + UNITS.get(unit);
     }
 
-    /** A duration in its largest useful unit: {@code 250 ms}, {@code 1.5 s}, {@code 90 s}, {@code 5 min}, {@code 3 h}. */
+    /** A duration in its largest useful unit: {@code 250 ms}, {@code 1.5 s}, {@code 90 s}, {@code 5 min}, {@code 13 h 33 min}. */
     public static String duration(Duration duration) {
         long seconds = duration.abs().toSeconds();
         if (seconds >= 120) {
-            return seconds < 7200 ? duration.toMinutes() + " min" : duration.toHours() + " h";
+            return seconds < 7200 ? duration.toMinutes() + " min" : elapsed(duration);
         }
         if (seconds == 0) {
             return duration.toMillis() + " ms";
@@ -131,5 +131,21 @@ public final class Text {
         return seconds >= 10 || duration.toMillis() % 1000 == 0
                 ? duration.toSeconds() + " s"
                 : String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
+    }
+
+    /** A measured or estimated time, to the second below an hour: {@code 0 s}, {@code 45 s}, {@code 2 min 59 s}, {@code 13 h 33 min}. */
+    public static String elapsed(Duration time) {
+        Duration length = time.abs();
+        if (length.toHours() > 0) {
+            return time.toHours() + " h" + (length.toMinutesPart() == 0 ? "" : " " + length.toMinutesPart() + " min");
+        }
+        return length.toMinutes() == 0
+                ? time.toSeconds() + " s"
+                : time.toMinutes() + " min" + (length.toSecondsPart() == 0 ? "" : " " + length.toSecondsPart() + " s");
+    }
+
+    /** Like {@link #elapsed}, with tenths of a second below a minute: {@code 12.5 s}. */
+    public static String elapsedTenths(Duration time) {
+        return time.toMinutes() == 0 ? Math.round(time.toMillis() / 100.0) / 10.0 + " s" : elapsed(time);
     }
 }

@@ -52,7 +52,7 @@ class HealthEventTest {
                         "cluster status changed from CRITICAL to HEALTHY",
                         "status of group billing changed from OK to STOPPED: why",
                         "no broker responds: timed out",
-                        "the cluster is responding again after 90 s");
+                        "the cluster is responding again after 1 min 30 s");
     }
 
     @Test

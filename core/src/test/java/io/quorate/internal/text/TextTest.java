@@ -41,4 +41,15 @@ class TextTest {
                         .map(Text::duration))
                 .containsExactly("0 ms", "250 ms", "1.5 s", "2 s", "90 s", "5 min", "3 h");
     }
+
+    @Test
+    void longTimesHaveTwoUnits() {
+        assertThat(LongStream.of(0, 59, 60, 179, 3600, 48_780, -48_780, 259_200)
+                        .mapToObj(Duration::ofSeconds)
+                        .map(Text::elapsed))
+                .containsExactly("0 s", "59 s", "1 min", "2 min 59 s", "1 h", "13 h 33 min", "-13 h 33 min", "72 h");
+        assertThat(Text.duration(Duration.ofSeconds(48_780))).isEqualTo("13 h 33 min");
+        assertThat(Text.elapsedTenths(Duration.ofSeconds(48_780))).isEqualTo("13 h 33 min");
+        assertThat(Text.elapsedTenths(Duration.ofMillis(12_460))).isEqualTo("12.5 s");
+    }
 }

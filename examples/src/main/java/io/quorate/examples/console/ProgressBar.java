@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.console;
 
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityListener;
 import java.io.PrintStream;
@@ -37,11 +38,11 @@ public final class ProgressBar implements DurabilityListener {
             erase();
             DurabilityEvent.Position at = finished.position();
             out.printf(
-                    "  %s %3d %%  %s (%d ms)%n",
+                    "  %s %3d %%  %s (%s)%n",
                     bar(overall(at, 1)),
                     Math.round(100 * overall(at, 1)),
                     at.step().describe(),
-                    finished.took().toMillis());
+                    Text.duration(finished.took()));
         }
     }
 

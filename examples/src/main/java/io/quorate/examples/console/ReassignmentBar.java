@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.console;
 
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentListener;
@@ -87,6 +88,6 @@ public final class ReassignmentBar implements ReassignmentListener {
     }
 
     private static String left(Duration eta) {
-        return ", about " + eta.toSeconds() + " s left";
+        return ", about " + Text.elapsed(eta) + " left";
     }
 }

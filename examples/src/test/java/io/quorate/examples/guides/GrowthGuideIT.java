@@ -226,13 +226,16 @@ class GrowthGuideIT {
     }
 
     private void assertMinIsrIsTwo(ConfigResource resource) throws Exception {
-        Await.until(() -> assertThat(admin.describeConfigs(List.of(resource)).all().get().values())
+        Await.until(() -> assertThat(
+                        admin.describeConfigs(List.of(resource)).all().get().values())
                 .map(config -> config.get("min.insync.replicas").value())
                 .containsExactly("2"));
     }
 
     private void assertANewTopicIsWritable(String topic) throws Exception {
-        admin.createTopics(List.of(new NewTopic(topic, Optional.empty(), Optional.empty()))).all().get();
+        admin.createTopics(List.of(new NewTopic(topic, Optional.empty(), Optional.empty())))
+                .all()
+                .get();
         Map<String, Object> settings = Map.of("bootstrap.servers", addresses(1, 2, 3), "acks", "all");
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             assertThat(producer.send(new ProducerRecord<>(topic, "record"))).succeedsWithin(LONG);

@@ -39,12 +39,16 @@ final class ConfigAdvice {
         List<String> needed = below(wanted, List.of(DEFAULT_FACTOR, OFFSETS_FACTOR), state).stream()
                 .map(low -> low.key() + "=" + policy.replicationFactor())
                 .toList();
-        if (needed.isEmpty() || state.minIsr().isCapped() || state.minIsr().lowestDefault().orElse(wanted) >= wanted) {
+        if (needed.isEmpty()
+                || state.minIsr().isCapped()
+                || state.minIsr().lowestDefault().orElse(wanted) >= wanted) {
             return Optional.empty();
         }
-        return Optional.of("The default min.insync.replicas is not raised yet, because before Kafka 3.7 a new topic with fewer than "
-                + wanted + " replicas would reject every write with acks=all. Set " + String.join(" and ", needed)
-                + " on every node, restart those that changed, and run a new durability plan.");
+        return Optional.of(
+                "The default min.insync.replicas is not raised yet, because before Kafka 3.7 a new topic with fewer than "
+                        + wanted + " replicas would reject every write with acks=all. Set "
+                        + String.join(" and ", needed)
+                        + " on every node, restart those that changed, and run a new durability plan.");
     }
 
     private static List<DurabilityAdvice.StaticBrokerConfig> below(int wanted, List<Key> keys, ClusterState state) {

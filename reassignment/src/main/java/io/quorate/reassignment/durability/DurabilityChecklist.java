@@ -135,7 +135,7 @@ public record DurabilityChecklist(List<Line> lines) {
         String seen = topics.size() - bad.size() + " of " + Text.count(topics.size(), "topic")
                 + (bad.isEmpty() ? "" : ", first mismatch: " + bad.get(0)) + "; broker default "
                 + (lowest.isPresent() ? lowest.getAsInt() : "unknown")
- + deferred.map(why -> ". " + why).orElse("");
+                + deferred.map(why -> ". " + why).orElse("");
         boolean met = bad.isEmpty() && (lowest.orElse(0) >= wanted || deferred.isPresent());
         Observed<?> needed = state.topicConfigs().isComplete() ? state.brokerConfigs() : state.topicConfigs();
         return line("min.insync.replicas " + wanted + " everywhere", needed, met, seen);

@@ -35,6 +35,7 @@ public final class DurabilityPlan implements Plan {
     private final List<DurabilityProblem> problems;
     private final List<DurabilityAdvice> advice;
     private final List<String> notes;
+    private final Optional<String> throttleAdvice;
     private final Optional<List<String>> scope;
     private final Predicate<String> isGone;
 
@@ -45,6 +46,7 @@ public final class DurabilityPlan implements Plan {
             List<DurabilityProblem> problems,
             List<DurabilityAdvice> advice,
             List<String> notes,
+            Optional<String> throttleAdvice,
             Optional<List<String>> scope,
             Predicate<String> isGone) {
         this.isGone = isGone;
@@ -54,6 +56,7 @@ public final class DurabilityPlan implements Plan {
         this.problems = List.copyOf(problems);
         this.advice = List.copyOf(advice);
         this.notes = List.copyOf(notes);
+        this.throttleAdvice = throttleAdvice;
         this.scope = scope;
     }
 
@@ -142,7 +145,7 @@ public final class DurabilityPlan implements Plan {
     /**
      * Returns the dry run.
      *
-     * @return what will be done, what is refused, and what has to be done by hand, as text for people
+     * @return what will be done, how long large copies take at least, what is refused, and what has to be done by hand, as text for people
      */
     @Override
     public String describe() {
@@ -164,6 +167,7 @@ public final class DurabilityPlan implements Plan {
                 i -> String.format("%4d. %s", i + 1, steps.get(i).describe())));
         if (!steps.isEmpty()) {
             lines.add("Total to copy between brokers: " + Text.bytes(bytesToCopy()) + ".");
+            throttleAdvice.ifPresent(lines::add);
         }
         Repeats.similar(notes).forEach(note -> lines.add("  * Note: " + note));
         lines.addAll(Repeats.similar(

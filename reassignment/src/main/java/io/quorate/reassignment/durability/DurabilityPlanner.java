@@ -114,6 +114,7 @@ public final class DurabilityPlanner {
                     List.of(),
                     List.of(),
                     Optional.empty(),
+                    Optional.empty(),
                     topic -> false);
         }
         ReplicaGrowth growth = ReplicaGrowth.plan(
@@ -192,6 +193,7 @@ public final class DurabilityPlanner {
                 problems,
                 advice,
                 hopeless ? List.of() : notes,
+                growth.throttleAdvice(state),
                 policy.scope(state),
                 topic -> state.topicVisibility().gap().isEmpty()
                         && state.topic(topic).isEmpty());

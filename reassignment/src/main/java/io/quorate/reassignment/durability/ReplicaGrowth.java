@@ -14,6 +14,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.copy.ThrottleAdvice;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -93,6 +94,19 @@ record ReplicaGrowth(
             }
         }
         return new ReplicaGrowth(steps, shrinks, problems, Optional.of(placed.after()));
+    }
+
+    /** How long the rest of the copies takes, including those in flight; empty if it is small. */
+    Optional<String> throttleAdvice(ClusterState state) {
+        ThrottleAdvice advice = new ThrottleAdvice(false);
+        for (DurabilityStep.GrowReplicas step : steps) {
+            Topic topic = state.topic(step.topic()).orElseThrow();
+            for (PartitionMove move : step.moves()) {
+                int leader = topic.leader(move.partition().partition());
+                move.adding().forEach(node -> advice.addCopy(leader, node, missing(state, move.partition(), node), 0));
+            }
+        }
+        return advice.describe();
     }
 
     /** Only adds unless the policy is exact: what has enough replicas is pinned, and so is what moves already. */

@@ -40,7 +40,7 @@ import org.apache.kafka.common.TopicPartition;
  *         .replicas(moves -> moves.journal(FileJournal.in(Path.of("reassignments"))))
  *         .build();
  * try (DurabilityExecution run = durability.start(steps)) {
- *     run.await(Duration.ofHours(6)).requireSuccess();
+ *     run.await(Duration.ofDays(3)).requireSuccess();
  * }
  * }</pre>
  *

@@ -6,6 +6,7 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
@@ -70,7 +71,7 @@ public record DurabilityResult(
     /** {@return the result as text for people} */
     @Override
     public String describe() {
-        return outcome + " after " + took.toMillis() + " ms"
+        return outcome + " after " + Text.duration(took)
                 + failure.map(e -> "\n" + e.getMessage()).orElse("")
                 + checklist
                         .map(list -> "\n" + list.describe())

@@ -54,7 +54,7 @@ import org.apache.kafka.common.KafkaException;
  *         .journal(FileJournal.in(Path.of("reassignments"))) // after a crash, start the same plan again
  *         .build();
  * try (ReassignmentExecution run = executor.start(plan)) {
- *     run.await(Duration.ofHours(6)).requireSuccess();
+ *     run.await(Duration.ofDays(3)).requireSuccess();
  * }
  * }</pre>
  *

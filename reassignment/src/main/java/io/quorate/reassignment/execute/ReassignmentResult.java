@@ -132,7 +132,7 @@ public record ReassignmentResult(
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
-        text.append(outcome).append(" after ").append(took.toMillis()).append(" ms");
+        text.append(outcome).append(" after ").append(Text.duration(took));
         // Without moves between brokers, the facts say what was done.
         if (progress.total() > 0 || facts.isEmpty()) {
             // The phase of the last progress no longer tells in which direction the moves went.

@@ -2,44 +2,27 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.copy.ThrottleAdvice;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /** What the copies of a plan cost, and how to make that less: a throttle, and a shorter retention. */
 final class CopyAdvice {
-    private static final long MEGABYTE = 1_000_000;
-    /** 40 % of a 1 Gbit/s link, which is the least that brokers commonly have. */
-    private static final long USUAL_THROTTLE_MB = 50;
-    /** Below this, copying ends before a throttle could matter. */
-    private static final long SMALL = 100 * MEGABYTE;
-
-    /** Leaves a third of the throttle to catch up with. */
-    private static final double HEADROOM = 1.5;
-
     private static final int TOPICS_NAMED = 3;
 
     private final ReplicaMap before;
-    private final long[] sent;
-    private final long[] received;
     private final long[] byTopic;
-    /** What new records take of each broker's throttles, if all its partitions move at once. */
-    private final double[] growthIn;
-
-    private final double[] growthOut;
+    private final ThrottleAdvice throttle;
 
     private CopyAdvice(ReassignmentPlan plan) {
         this.before = plan.before();
-        this.sent = new long[before.brokers().size()];
-        this.received = new long[sent.length];
-        this.growthIn = new double[sent.length];
-        this.growthOut = new double[sent.length];
+        this.throttle = new ThrottleAdvice(plan.request().traffic().isPresent());
         this.byTopic = new long[before.topics().size()];
         ReplicaMap after = plan.after();
         Map<TopicPartition, TrafficRates.Rate> rates =
@@ -51,27 +34,18 @@ final class CopyAdvice {
             List<Integer> adding = after.replicas(partition).stream()
                     .filter(node -> !had.contains(node))
                     .toList();
-            adding.forEach(node -> add(partition, before.brokerIndex(node), bytesIn));
+            long size = Math.max(0, before.size(partition));
+            adding.forEach(node -> throttle.addCopy(had.get(0), node, size, bytesIn));
             if (!adding.isEmpty()) {
-                // Kafka never holds back in-sync followers, but charges the leader's throttle for them.
-                growthOut[before.brokerAt(before.firstSlot(partition))] += (had.size() - 1) * bytesIn;
+                throttle.addReplication(had.get(0), (had.size() - 1) * bytesIn);
             }
+            byTopic[before.topicOf(partition)] += size * adding.size();
         }
-    }
-
-    private void add(int partition, int receiver, double bytesIn) {
-        int leader = before.brokerAt(before.firstSlot(partition));
-        long size = Math.max(0, before.size(partition));
-        sent[leader] += size;
-        received[receiver] += size;
-        growthOut[leader] += bytesIn;
-        growthIn[receiver] += bytesIn;
-        byTopic[before.topicOf(partition)] += size;
     }
 
     static List<String> of(ReassignmentPlan plan) {
         CopyAdvice advice = new CopyAdvice(plan);
-        long copied = Arrays.stream(advice.received).sum();
+        long copied = Arrays.stream(advice.byTopic).sum();
         if (copied == 0) {
             return List.of();
         }
@@ -83,33 +57,10 @@ final class CopyAdvice {
                 Text.bytes(copied),
                 100.0 * copied / stored,
                 Text.bytes(stored));
-        return copied < SMALL ? List.of(amount) : List.of(amount, advice.throttle(plan), advice.topics(copied));
-    }
-
-    private String throttle(ReassignmentPlan plan) {
-        double growth = DoubleStream.concat(Arrays.stream(growthIn), Arrays.stream(growthOut))
-                .max()
-                .orElse(0);
-        long megabytes = Math.max(USUAL_THROTTLE_MB, 10 * (long) Math.ceil(HEADROOM * growth / MEGABYTE / 10));
-        long most = 0;
-        double seconds = 0;
-        for (int broker = 0; broker < sent.length; broker++) {
-            double out = sent[broker] / (megabytes * MEGABYTE - growthOut[broker]);
-            double in = received[broker] / (megabytes * MEGABYTE - growthIn[broker]);
-            if (Math.max(out, in) > seconds) {
-                seconds = Math.max(out, in);
-                most = out > in ? sent[broker] : received[broker];
-            }
-        }
-        long minutes = (long) Math.ceil(seconds / 60);
-        return "Set a throttle. At " + megabytes + " MB/s, the busiest broker needs "
-                + (growth > 0 ? "about " : "at least ")
-                + (minutes < 60 ? minutes + " min" : minutes / 60 + " h " + minutes % 60 + " min") + " for its "
-                + Text.bytes(most)
-                + ". Stay below the brokers' spare network and disk bandwidth, and above the write rate of the moving partitions times their replication factor"
-                + (plan.request().traffic().isPresent()
-                        ? " (up to " + Text.bytes((long) growth) + "/s on one broker)."
-                        : ".");
+        return advice.throttle
+                .describe()
+                .map(throttle -> List.of(amount, throttle, advice.topics(copied)))
+                .orElse(List.of(amount));
     }
 
     private String topics(long copied) {

@@ -91,7 +91,7 @@ public sealed interface DurabilityEvent {
     record StepFinished(Position position, Duration took) implements DurabilityEvent {
         @Override
         public String describe() {
-            return position.label() + ": done in " + took.toMillis() + " ms";
+            return position.label() + ": done in " + Text.duration(took);
         }
     }
 }

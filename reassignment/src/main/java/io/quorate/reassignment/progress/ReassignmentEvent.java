@@ -149,8 +149,8 @@ public sealed interface ReassignmentEvent {
         @Override
         public String describe() {
             return partition.partition() + " to " + partition.adding() + " has not reduced its lag for "
-                    + partition.sinceGrowth().toSeconds()
-                    + " s; check that the throttle is above the write rate times the replication factor; "
+                    + Text.elapsed(partition.sinceGrowth())
+                    + "; check that the throttle is above the write rate times the replication factor; "
                     + LostBroker.CORRUPT_SOURCE;
         }
     }
@@ -192,7 +192,7 @@ public sealed interface ReassignmentEvent {
     record Ended(String outcome, Duration took) implements ReassignmentEvent {
         @Override
         public String describe() {
-            return outcome + " after " + took.toMillis() + " ms";
+            return outcome + " after " + Text.duration(took);
         }
     }
 }

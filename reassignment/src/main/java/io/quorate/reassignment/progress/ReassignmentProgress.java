@@ -101,7 +101,7 @@ public record ReassignmentProgress(
                 + count(MoveState.IN_FLIGHT)
                 + " in flight, " + Math.round(Math.floor(fraction() * 100)) + " %, "
                 + Math.round(copied.bytesPerSecond() / 1024 / 102.4) / 10.0 + " MiB/s"
-                + eta.map(left -> ", about " + left.toSeconds() + " s left").orElse("")
+                + eta.map(left -> ", about " + Text.elapsed(left) + " left").orElse("")
                 + (phase == ReassignmentPhase.MOVING_LOG_DIRS && !inFlight.isEmpty()
                         ? "; waiting for " + inFlight.get(0).partition() + " on "
                                 + inFlight.get(0).adding() + Text.more(inFlight.size() - 1, " ") + ", "

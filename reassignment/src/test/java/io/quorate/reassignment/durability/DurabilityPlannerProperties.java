@@ -48,6 +48,7 @@ class DurabilityPlannerProperties {
                         List.of(),
                         List.of(),
                         Optional.empty(),
+                        Optional.empty(),
                         topic -> false));
 
         assertThat(plan(half).problems()).isEmpty();

@@ -62,7 +62,9 @@ class MinIsrRaiseTest {
         assertThat(MinIsrRaise.plan(policy, state).steps()).containsExactly(new RaiseMinIsr("a", idOf("a"), 1, 2));
         assertThat(DurabilityPlanner.targeting(policy).plan(state).describe()).contains(remedy);
         assertThat(DurabilityChecklist.of(policy, state).isMet()).isFalse();
-        assertThat(DurabilityChecklist.of(policy, done).describe()).contains(remedy).doesNotContain("FAIL");
+        assertThat(DurabilityChecklist.of(policy, done).describe())
+                .contains(remedy)
+                .doesNotContain("FAIL");
         assertThat(DurabilityChecklist.of(policy, restarted).isMet()).isFalse();
         assertThat(MinIsrRaise.plan(policy, restarted).steps()).containsExactly(new RaiseDefaultMinIsr(1, 2));
     }
@@ -80,19 +82,23 @@ class MinIsrRaiseTest {
     @Test
     void theDefaultDoesNotWaitForInternalTopicsThatExistOrHaveTheirOwnMinIsr() {
         assertThat(List.of(
-                        withTopic(oldCluster("offsets.topic.replication.factor", "1"), "__consumer_offsets", List.of(1)),
+                        withTopic(
+                                oldCluster("offsets.topic.replication.factor", "1"), "__consumer_offsets", List.of(1)),
                         oldCluster("transaction.state.log.replication.factor", "1")))
-                .allSatisfy(state -> assertThat(MinIsrRaise.plan(POLICY, state).steps()).contains(new RaiseDefaultMinIsr(1, 2)));
+                .allSatisfy(state ->
+                        assertThat(MinIsrRaise.plan(POLICY, state).steps()).contains(new RaiseDefaultMinIsr(1, 2)));
     }
 
     @Test
     void aStoredPlanWithTheHarmfulStepOpensWithoutItAndIsOutdated() {
         DurabilityPlan stored = DurabilityPlanner.targeting(POLICY).plan(oldCluster("default.replication.factor", "3"));
 
-        DurabilityPlan rest = DurabilityPlanner.following(stored.toJson()).plan(oldCluster("default.replication.factor", "1"));
+        DurabilityPlan rest =
+                DurabilityPlanner.following(stored.toJson()).plan(oldCluster("default.replication.factor", "1"));
 
         assertThat(stored.facts()).as("a resumed run needs no new approval").containsAllEntriesOf(rest.facts());
-        assertThatThrownBy(() -> rest.requireSameAs(stored.toJson())).hasMessageContaining("default min.insync.replicas");
+        assertThatThrownBy(() -> rest.requireSameAs(stored.toJson()))
+                .hasMessageContaining("default min.insync.replicas");
     }
 
     @Test

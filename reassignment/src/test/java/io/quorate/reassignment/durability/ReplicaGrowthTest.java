@@ -137,4 +137,18 @@ class ReplicaGrowthTest {
     private static ReplicaGrowth plan(ClusterState state) {
         return ReplicaGrowth.plan(POLICY, state, Map.of());
     }
+
+    @Test
+    void thePlanShowsHowLongTheLeaderNeedsForBothCopiesAndDoesNotStoreIt() {
+        ClusterState state = withTopic(cluster(1, 2, 3), "big", List.of(1));
+        DurabilityPlanner planner =
+                DurabilityPlanner.targeting(DurabilityPolicy.builder().build());
+
+        DurabilityPlan plan = planner.plan(withSize(state, new TopicPartition("big", 0), 1, 1_000_000_000_000L));
+
+        assertThat(plan.describe())
+                .contains("At 50 MB/s, the busiest broker needs at least 11 h 7 min for its 1.82 TiB");
+        assertThat(plan.toJson()).doesNotContain("MB/s");
+        assertThat(planner.plan(state).describe()).doesNotContain("MB/s");
+    }
 }

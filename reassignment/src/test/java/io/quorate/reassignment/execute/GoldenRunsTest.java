@@ -40,6 +40,6 @@ class GoldenRunsTest {
                 rig.run(cluster, Plans.of(cluster, Map.of(new TopicPartition("orders", 0), List.of(1, 2, 4))));
         String events =
                 rig.events.stream().map(ReassignmentEvent::describe).distinct().collect(Collectors.joining("\n"));
-        return (events + "\n\n" + result.describe()).replaceAll("after \\d+ ms", "after N ms");
+        return (events + "\n\n" + result.describe()).replaceAll("after [\\d.]+ (ms|s|min)\\b", "after N ms");
     }
 }

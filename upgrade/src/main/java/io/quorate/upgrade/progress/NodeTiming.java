@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.progress;
 
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.Names;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,11 +19,7 @@ import java.time.Instant;
 public record NodeTiming(int nodeId, String roll, Instant began, Duration stop, Duration rejoin, Duration settle) {
     /** {@return the times in words for people} */
     public String describe() {
-        return "node " + nodeId + " (" + Names.of(roll) + "): stopped in " + seconds(stop) + ", in sync "
-                + seconds(rejoin) + " later, settled " + seconds(settle) + " after that";
-    }
-
-    private static String seconds(Duration duration) {
-        return Math.round(duration.toMillis() / 100.0) / 10.0 + " s";
+        return "node " + nodeId + " (" + Names.of(roll) + "): stopped in " + Text.elapsedTenths(stop) + ", in sync "
+                + Text.elapsedTenths(rejoin) + " later, settled " + Text.elapsedTenths(settle) + " after that";
     }
 }

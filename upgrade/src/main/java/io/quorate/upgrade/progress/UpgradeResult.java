@@ -7,6 +7,7 @@ import io.quorate.internal.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
+import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,8 +83,7 @@ public record UpgradeResult(
 
     @Override
     public String describe() {
-        StringBuilder text = new StringBuilder(
-                "Run " + runId + ": " + outcome + " after " + duration().toSeconds() + " s");
+        StringBuilder text = new StringBuilder("Run " + runId + ": " + outcome + " after " + Text.elapsed(duration()));
         Repeats.similar(reasons).forEach(reason -> text.append("\n- ").append(reason));
         warnings.forEach(warning -> text.append("\nwarning: ").append(warning));
         timings.forEach(timing -> text.append("\n").append(timing.describe()));

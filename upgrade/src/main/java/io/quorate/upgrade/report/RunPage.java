@@ -20,12 +20,12 @@ import static j2html.TagCreator.thead;
 import static j2html.TagCreator.tr;
 import static j2html.TagCreator.ul;
 
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.NodeTiming;
 import io.quorate.upgrade.progress.UpgradeResult;
 import j2html.tags.DomContent;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -63,7 +63,7 @@ final class RunPage {
 
     private static DomContent part(UpgradeResult result) {
         List<DomContent> parts = new ArrayList<>();
-        parts.add(h2(result.began() + ", " + seconds(result.duration())));
+        parts.add(h2(result.began() + ", " + Text.elapsedTenths(result.duration())));
         parts.add(badge(result));
         if (!result.reasons().isEmpty()) {
             parts.add(ul(each(result.reasons(), reason -> li(reason))));
@@ -88,12 +88,8 @@ final class RunPage {
                 td(String.valueOf(timing.nodeId())),
                 td(Names.of(timing.roll())),
                 td(timing.began().toString()),
-                td(seconds(timing.stop())),
-                td(seconds(timing.rejoin())),
-                td(seconds(timing.settle())));
-    }
-
-    private static String seconds(Duration duration) {
-        return Math.round(duration.toMillis() / 100.0) / 10.0 + " s";
+                td(Text.elapsedTenths(timing.stop())),
+                td(Text.elapsedTenths(timing.rejoin())),
+                td(Text.elapsedTenths(timing.settle())));
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.report;
 
 import io.quorate.internal.text.Svg;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.Names;
 import io.quorate.upgrade.progress.NodeTiming;
 import io.quorate.upgrade.progress.UpgradeResult;
@@ -29,7 +30,7 @@ final class TurnChart {
     DomContent draw() {
         List<DomContent> shapes = new ArrayList<>();
         shapes.add(Svg.text("soft", LABELS, 14, "0 s"));
-        shapes.add(Svg.text("soft", LABELS + WIDTH - 40, 14, result.duration().toSeconds() + " s"));
+        shapes.add(Svg.text("soft", LABELS + WIDTH - 40, 14, Text.elapsed(result.duration())));
         int y = HEAD;
         for (NodeTiming timing : result.timings()) {
             shapes.add(Svg.text("", 0, y + 11, "node " + timing.nodeId() + " " + Names.of(timing.roll())));
@@ -46,6 +47,6 @@ final class TurnChart {
         long x = LABELS + Math.round(from.toMillis() * perMilli);
         long width = Math.max(1, Math.round(length.toMillis() * perMilli));
         return Svg.rect(style, (double) x, y, (double) width, BAR)
-                .with(Svg.hint(style + " " + length.toMillis() + " ms"));
+                .with(Svg.hint(style + " " + Text.elapsedTenths(length)));
     }
 }

@@ -126,6 +126,6 @@ class UpgradeOutputTest {
                 name,
                 String.join("\n\n", result.describe(), status, refusals)
                         .replace(result.runId(), "RUN_ID")
-                        .replaceFirst("after \\d+ s", "after N s"));
+                        .replaceFirst("after( \\d+ (h|min|s)\\b)+", "after N s"));
     }
 }

@@ -55,7 +55,7 @@ class UpgradeRunReportTest {
     @Test
     void tellsTheSameInWords() {
         assertThat(UpgradeRunReport.of(PLAN, List.of(BLOCKED)).describe())
-                .contains("run-1", "BLOCKED after 90 s", "node 1 (upgrade): stopped in 1.5 s");
+                .contains("run-1", "BLOCKED after 1 min 30 s", "node 1 (upgrade): stopped in 1.5 s");
     }
 
     @Test
