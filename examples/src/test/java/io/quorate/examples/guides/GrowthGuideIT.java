@@ -164,7 +164,7 @@ class GrowthGuideIT {
     }
 
     @Test
-    void beforeKafka37NewTopicsStayWritableAndTheSecondRunRaisesTheDefault() throws Throwable {
+    void beforeKafka37NewTopicsStayWritableAndTheLastRunRaisesTheDefault() throws Throwable {
         release = "3.6.2";
         startTheFirstNode(() -> own.firstWithZooKeeper());
         own.copyWithZooKeeper(2, 3);
@@ -215,6 +215,8 @@ class GrowthGuideIT {
         awaitBrokers(1, 2, 3);
         run(sample("DurabilityPlan plan"), Map.of());
         assertANewTopicIsWritable("between");
+        // The restart is refused while that topic has one replica.
+        run(sample("DurabilityPlan plan"), Map.of());
         restart(UpgradeRequest.restart().onlyNodes(Set.of(1)).change(change));
         run(sample("DurabilityPlan plan"), Map.of());
         awaitEveryReplicaInSync(1, 2, 3);
