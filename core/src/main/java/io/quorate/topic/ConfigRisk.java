@@ -12,16 +12,16 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: what it costs to change one config. Declarations, {@code configs()} and
- * restores all ask here.
+ * Internal, public only for another package of Quorate: the risk of changing one config. Shared by topic policies, {@code configs()} and
+ * restores.
  *
- * @param risk the class
- * @param reason what would happen
+ * @param risk the risk category
+ * @param reason the consequence of the change
  */
 public record ConfigRisk(Risk risk, String reason) {
     static final String WARNING = "warning: ";
 
-    /** {@return what to know about a change that needs no consent, because it has no likely victim} */
+    /** {@return the warning, if any, for a change that needs no consent because it is unlikely to cause harm} */
     public Optional<String> warning() {
         return reason.startsWith(WARNING) ? Optional.of(reason.substring(WARNING.length())) : Optional.empty();
     }
@@ -32,14 +32,14 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * Judges a change without knowing the topic's other configs. A segment is expected to hold 1 MiB, the default
-     * {@code max.request.size} of producers. Pure.
+     * Assesses a change without knowing the topic's other configs. A segment is expected to hold 1 MiB, the default
+     * {@code max.request.size} of producers. Has no side effects.
      *
-     * @param topic the topic as it was seen
-     * @param key the config, spelled as Kafka spells it
+     * @param topic the observed topic
+     * @param key the Kafka config name
      * @param seen the effective value
-     * @param declared the value that it would get; must be one that Kafka can read
-     * @return the gravest risk; data loss for configs that Quorate does not know
+     * @param declared the new value, which Kafka must be able to parse
+     * @return the most severe risk; data loss for configs that Quorate does not know
      */
     public static ConfigRisk of(Topic topic, String key, String seen, String declared) {
         Map<String, String> after = key.equals("segment.bytes")
@@ -49,14 +49,14 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * Judges the part that one config has in a change of the effective configs. The risks of the whole change are those of all configs
-     * that change. Pure.
+     * Assesses one config's contribution to a change of the effective configs. The risks of the whole change are those of all configs that
+     * change. Has no side effects.
      *
-     * @param topic the topic as it was seen
-     * @param key the config, spelled as Kafka spells it
+     * @param topic the observed topic
+     * @param key the Kafka config name
      * @param before the effective configs now; a missing one is unknown, and counts as the worst value
      * @param after the effective configs after the whole change, likewise
-     * @return one {@link Risk#SAFE} entry, or every risk with the gravest first
+     * @return one {@link Risk#SAFE} entry, or every risk with the most severe first
      */
     public static List<ConfigRisk> between(
             Topic topic, String key, Map<String, String> before, Map<String, String> after) {
@@ -64,8 +64,9 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * {@return the risks of a change of a broker config; if it is safe, at most a {@link #warning}} What topics inherit of it is judged by {@link #between}.
-     * @param key the config
+     * {@return the risks of a change of a broker config; if it is safe, at most a {@link #warning}} The effect on topics that inherit it is
+     * assessed by {@link #between}.
+     * @param key the config name
      * @param before the effective value now; empty if there is none, or it is unknown
      * @param after the effective value afterwards, likewise
      */
@@ -74,12 +75,12 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * Judges what a write costs in eligible leader replicas, which the controller clears when {@code min.insync.replicas} is written.
+     * Assesses the risk of losing eligible leader replicas, which the controller clears when {@code min.insync.replicas} is written.
      *
      * @param state the cluster; sections needed: topics, features
-     * @param resource what the configs are of
-     * @param keys which would be written
-     * @return data loss if a partition has no leader or was not seen, durability if an ISR is not full, otherwise empty
+     * @param resource the resource to change
+     * @param keys the config names that would be written
+     * @return data loss if a partition has no leader or was not observed, durability if an ISR is not full, otherwise empty
      */
     public static Optional<ConfigRisk> ofEligibleLeaders(
             ClusterState state, ConfigResource resource, Set<String> keys) {
@@ -105,11 +106,11 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * Tells whether two values of a config mean the same to Kafka, which echoes numbers normalised and keeps the order of lists.
+     * Returns whether two values of a config are equivalent. Kafka reports numbers in normalised form and preserves the order of lists.
      *
-     * @param key the config
-     * @param one a value
-     * @param other another one
+     * @param key the config name
+     * @param one the first value
+     * @param other the second value
      * @return {@code true} if changing one to the other changes nothing
      */
     public static boolean isSame(String key, String one, String other) {

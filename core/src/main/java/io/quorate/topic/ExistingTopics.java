@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Turns the topics of a cluster into policies: the first version of a file of declared topics. Only what was set on a
- * topic is declared, not what it has from its brokers, so applying the policies to the same cluster changes nothing.
+ * Converts the topics of a cluster into policies, as a starting point for a policy file. Only topic-level overrides are declared, not
+ * configs inherited from brokers, so applying the policies to the same cluster changes nothing.
  *
  * <p>During a reassignment the replication factor is that of the target. It is left out where a replica is out of sync and a
  * reassignment cannot be ruled out, for example without DESCRIBE on the cluster.
@@ -32,9 +32,8 @@ import java.util.function.UnaryOperator;
  * existing.leftOut().forEach(System.out::println);
  * }</pre>
  *
- * @param policies one for each topic that is not Kafka's own; with those rules of high
- *     availability that every topic keeps
- * @param leftOut what the topics have and no policy can say, a sentence each
+ * @param policies a policy for each non-internal topic, and the high-availability rules that every topic already satisfies
+ * @param leftOut a message for each topic or setting that could not be read or cannot be expressed in a policy
  */
 public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     /** Set by whoever moves replicas, and gone when that is done. */
@@ -43,13 +42,13 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
 
     private static final String MIN_ISR = "min.insync.replicas";
 
-    /** Copies the sentences. */
+    /** Copies the list of messages. */
     public ExistingTopics {
         leftOut = List.copyOf(leftOut);
     }
 
     /**
-     * Writes the topics down.
+     * Derives policies from the topics of a cluster.
      *
      * @param state the cluster; sections needed: topics, topic configs, brokers, reassignments
      * @return their policies
@@ -59,10 +58,10 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     }
 
     /**
-     * Writes the topics down, with their owners.
+     * Derives policies from the topics of a cluster, and assigns their owners.
      *
      * @param state the cluster; sections needed: topics, topic configs, brokers, reassignments
-     * @param owners by how the names of their topics begin; the longest beginning counts
+     * @param owners the owners by topic name prefix; the longest matching prefix wins
      * @return their policies
      */
     public static ExistingTopics of(ClusterState state, Map<String, String> owners) {
@@ -71,10 +70,11 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     }
 
     /**
-     * Writes the topics of a backup down, with their owners. There are no rules: a backup does not know the brokers' defaults.
+     * Derives policies from the topics of a backup, and assigns their owners. No rules are derived, because a backup lacks the broker
+     * defaults.
      *
-     * @param backup the cluster as it was
-     * @param owners by how the names of their topics begin; the longest beginning counts
+     * @param backup the backup
+     * @param owners the owners by topic name prefix; the longest matching prefix wins
      * @return their policies
      */
     public static ExistingTopics of(ClusterBackup backup, Map<String, String> owners) {

@@ -13,7 +13,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
  * name without being declared is reported as a difference. Other names are never removed, and patterns and rules do not
  * apply to them.
  *
- * @param names each a name, a beginning of names followed by {@code *}, or {@code *} for the whole cluster
+ * @param names the owned names: each a literal name, a prefix followed by {@code *}, or {@code *} for the whole cluster
  */
 public record Ownership(Set<String> names) {
     private static final String ALL = "*";
@@ -32,15 +32,15 @@ public record Ownership(Set<String> names) {
         names = java.util.Collections.unmodifiableSet(new TreeSet<>(names));
     }
 
-    /** {@return one that owns nothing} */
+    /** {@return an ownership of no names} */
     public static Ownership none() {
         return new Ownership(Set.of());
     }
 
     /**
-     * Returns one of some names.
+     * Returns an ownership of the given names.
      *
-     * @param names what is owned
+     * @param names the owned names or prefixes
      * @return the ownership
      * @throws IllegalArgumentException if one is empty
      */
@@ -49,10 +49,10 @@ public record Ownership(Set<String> names) {
     }
 
     /**
-     * Tells whether a name is owned.
+     * Returns whether a name is owned.
      *
-     * @param name of a topic, group, transactional id or user
-     * @return {@code true} if one of the names stands for it
+     * @param name a topic name, group id, transactional id or user name
+     * @return {@code true} if it matches an owned name or prefix
      */
     public boolean owns(String name) {
         return names.stream().anyMatch(owned -> covers(owned, name));
@@ -64,10 +64,10 @@ public record Ownership(Set<String> names) {
     }
 
     /**
-     * Tells whether all that an ACL is about is owned: one that is about more is somebody else's.
+     * Returns whether an ACL's resource pattern is entirely owned. A pattern that also matches other names is not.
      *
-     * @param pattern what it is about
-     * @return {@code true} if every name that it stands for is owned
+     * @param pattern the resource pattern
+     * @return {@code true} if every name that it matches is owned
      */
     public boolean owns(ResourcePattern pattern) {
         boolean isNamed =
@@ -84,10 +84,10 @@ public record Ownership(Set<String> names) {
     }
 
     /**
-     * Finds what two declarations both own.
+     * Finds an overlap between two ownerships.
      *
      * @param other the other ownership
-     * @return one of its names that overlaps with one of these; empty if every name has one owner at most
+     * @return a name in {@code other} that overlaps with this ownership; empty if they are disjoint
      */
     public Optional<String> overlap(Ownership other) {
         return other.names.stream()

@@ -2,16 +2,16 @@
 package io.quorate.topic;
 
 /**
- * How many partitions a topic may have.
+ * The range of partition counts allowed for a topic.
  *
- * @param minimum the fewest, at least 1; also how many a topic is created with
- * @param maximum the most; {@link Integer#MAX_VALUE} for no limit
+ * @param minimum the minimum count, at least 1; a new topic is created with this count
+ * @param maximum the maximum count; {@link Integer#MAX_VALUE} for no limit
  */
 public record PartitionRange(int minimum, int maximum) {
     /**
      * Checks the bounds.
      *
-     * @throws IllegalArgumentException if there is no such number
+     * @throws IllegalArgumentException if the minimum is less than 1 or exceeds the maximum
      */
     public PartitionRange {
         if (minimum < 1 || maximum < minimum) {

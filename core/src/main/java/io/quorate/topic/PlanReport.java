@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What will change in a cluster, why, and at which risk: a text for people, and the same as JSON for pipelines.
+ * A report of the changes to a cluster, with their reasons and risks, as human-readable text or as JSON for pipelines.
  *
  * <pre>{@code
  * TopicReport report = topics.observe(policies);
@@ -21,39 +21,39 @@ import java.util.stream.Collectors;
  * System.exit(plan.exitCode()); // 0: nothing to do, 1: error, 2: changes
  * }</pre>
  *
- * @param clusterId the cluster
- * @param sections by what they are about, such as {@code topics}, every difference
+ * @param clusterId the cluster id
+ * @param sections the differences by section name, such as {@code topics}
  */
 public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
-    /** What becomes of a difference. */
+    /** The status of a difference. */
     public enum Status {
-        /** It will be removed, or that has begun. */
+        /** A fix is planned or in progress. */
         PLANNED,
-        /** It stays, and the entry says what would remove it. */
+        /** The plan does not fix the difference; the entry says what would. */
         LEFT_OUT,
-        /** It could not be read whether there is one. */
+        /** The state could not be read, so it is unknown whether there is a difference. */
         UNKNOWN,
-        /** It was removed. */
+        /** The difference was fixed. */
         DONE,
-        /** It was to be removed, and was not, or perhaps not; or brokers would reject the step. */
+        /** The fix failed, its outcome is unknown, or brokers would reject it. */
         FAILED
     }
 
     /**
-     * A difference between what is declared and what there is.
+     * A difference between the declared and the actual state.
      *
-     * @param subject what is different, for example the name of a topic
-     * @param why what is declared and what was seen
-     * @param risk what it costs to remove it; of several risks the gravest, and {@code why} names them all
-     * @param decision what becomes of it
+     * @param subject the affected resource, for example a topic name
+     * @param why the declared and the observed value
+     * @param risk the risk of the fix; if there are several, the most severe, and {@code why} names them all
+     * @param decision how the difference is handled
      */
     public record Entry(String subject, String why, Risk risk, Decision decision) {}
 
     /**
-     * What becomes of a difference.
+     * How a difference is handled.
      *
-     * @param status in one word
-     * @param text what is changed, or why it is not
+     * @param status the status
+     * @param text a description of the change, or the reason why it is not made
      */
     public record Decision(Status status, String text) {}
 
@@ -65,11 +65,11 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     }
 
     /**
-     * Returns this report with one more section.
+     * Returns a copy of this report with an additional section.
      *
-     * @param section what it is about
+     * @param section the section name
      * @param entries its differences
-     * @return both in one
+     * @return the new report
      */
     public PlanReport with(String section, List<Entry> entries) {
         Map<String, List<Entry>> more = new LinkedHashMap<>(sections);
@@ -78,10 +78,10 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     }
 
     /**
-     * Returns how many differences there are of which this becomes.
+     * Counts the differences with the given status.
      *
-     * @param status what becomes of them
-     * @return 0 or more
+     * @param status the status to count
+     * @return the number of entries across all sections
      */
     public long count(Status status) {
         return sections.values().stream()
@@ -91,9 +91,9 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     }
 
     /**
-     * Returns the exit code for a pipeline, as {@code terraform plan -detailed-exitcode} has it.
+     * Returns the exit code for a pipeline, following {@code terraform plan -detailed-exitcode}.
      *
-     * @return 0 if everything is as declared; 2 if something differs, also if it stays; 1 if something could not be read, has
+     * @return 0 if everything is as declared; 2 if something differs, even if no fix is planned; 1 if something could not be read, has
      *     failed, or would be rejected by brokers
      */
     public int exitCode() {
@@ -103,7 +103,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
         return count(Status.PLANNED) + count(Status.LEFT_OUT) > 0 ? 2 : 0;
     }
 
-    /** {@return the report for people; under each subject, a line for each difference. Many with the same lines are counted} */
+    /** {@return a human-readable report with a line for each difference, by subject; many subjects with identical lines are summarized} */
     public String describe() {
         StringBuilder text = new StringBuilder("Cluster " + clusterId + ": " + inShort());
         for (List<Entry> entries : sections.values()) {

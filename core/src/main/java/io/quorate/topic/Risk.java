@@ -1,34 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-/**
- * What may be lost if a difference is removed. The risk decides which mode removes it, and whether consent is needed.
- */
+/** The risk of fixing a difference. It determines which mode applies the fix, and whether consent is needed. */
 public enum Risk {
-    /** Nothing to remove: the value is as declared, and only inherited. */
+    /** Nothing to fix: the value is as declared, although it is inherited. */
     NONE("has no risk"),
-    /** Has no likely victim: clients go on working, and the topic keeps the records that its settings promised to keep. */
+    /** Unlikely to cause harm: clients keep working, and the topic retains the records that its configs guaranteed. */
     SAFE("costs at most disk space"),
-    /** Keys go to other partitions than before: their order across the change is lost. */
+    /** Keys map to different partitions, so per-key ordering is lost across the change. */
     ORDERING("maps keys to different partitions"),
     /**
-     * Records may be lost that the topic's settings promised to keep. Also the consent to more partitions for a topic that depends on
-     * its keys: that deletes nothing, but separates a key's new records from its old ones for good.
+     * Records that the topic's configs guaranteed to retain may be lost. Also covers adding partitions to a keyed topic, which deletes
+     * nothing but permanently separates a key's new records from its old ones.
      */
     DATA_LOSS("may delete records that are currently retained"),
-    /** Fewer failures can be survived than today. */
+    /** Fewer failures are tolerated after the change. */
     DURABILITY("leaves acknowledged records on fewer replicas"),
-    /** Writes may be refused that are accepted today. */
+    /** Writes that are currently accepted may be rejected. */
     AVAILABILITY("may stop writes"),
-    /** Records that are accepted today may be refused, or reach consumers with other timestamps or in a codec that they lack. */
+    /** Currently accepted records may be rejected, or reach consumers with different timestamps or an unsupported compression codec. */
     PRODUCER_BREAK("may break producers or consumers"),
     /** Replicas must be copied between brokers: {@link Mode#REASSIGN} does it, at a rate that you choose. */
     HEAVY("copies replicas between brokers"),
-    /** Somebody set a value that no policy declares: perhaps on purpose. */
+    /** The fix removes a value that no policy declares, which may have been set deliberately. */
     UNKNOWN_OWNER("removes a value that no policy declares"),
-    /** The topic is not the one that was recorded. */
+    /** The topic id differs from the recorded one, so this is a different topic with the same name. */
     IDENTITY("affects a different topic of the same name"),
-    /** Kafka has no way to do it while the topic exists, or none that is safe while the topic is as it is. */
+    /** Kafka cannot make the change to an existing topic, or cannot make it safely in the topic's current state. */
     IMPOSSIBLE("cannot be applied to the topic in its current state");
 
     private final String cost;
@@ -37,19 +35,15 @@ public enum Risk {
         this.cost = cost;
     }
 
-    /**
-     * Returns the cost in words.
-     *
-     * @return a phrase that follows "it"
-     */
+    /** {@return the consequence as a verb phrase that follows "it", for example {@code may stop writes}} */
     public String cost() {
         return cost;
     }
 
     /**
-     * Tells whether somebody can consent to this risk.
+     * Returns whether this risk can be accepted with a consent.
      *
-     * @return {@code true} for those that a change of a topic can have; for {@link #HEAVY} ones, {@link Mode#REASSIGN} is the consent
+     * @return {@code true} for the risks that a topic change can have; {@link #HEAVY} is accepted by using {@link Mode#REASSIGN} instead
      */
     public boolean canBeConsentedTo() {
         return switch (this) {

@@ -18,16 +18,17 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * The planned changes of topics, and the differences that stay, with the reasons.
+ * The planned topic changes, and the differences that will not be fixed, with the reasons.
  *
- * @param clusterId the cluster that it was planned for
+ * @param clusterId the id of the cluster that the plan is for
  * @param steps the changes; creations first
- * @param leftOut the violations that stay
+ * @param leftOut the violations that the plan does not fix
  */
 public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut> leftOut) implements Plan {
     /**
-     * Copies the lists. Only the list that {@link #steps()} returns carries a plan's premises and warnings. A plan made from a copy or a
-     * part of it lacks them, even if it equals the original: it adds partitions to a topic that has become compacted, which the original refuses.
+     * Copies the lists. Only the list that {@link #steps()} returns carries a plan's preconditions and warnings. A plan made from a copy or
+     * a part of it lacks them, even if it equals the original: it adds partitions to a topic that has become compacted, which the original
+     * refuses.
      */
     public TopicChanges {
         steps = PlannedSteps.copyOf(steps);
@@ -35,10 +36,10 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     }
 
     /**
-     * A violation that is not removed.
+     * A violation that the plan does not fix.
      *
-     * @param drift what it is
-     * @param reason why not
+     * @param drift the violation
+     * @param reason why it is not fixed
      */
     public record LeftOut(TopicDrift drift, String reason) {
         private String text() {
@@ -47,27 +48,27 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     }
 
     /**
-     * Says for each difference what becomes of it, why, and at which risk.
+     * Reports the planned action, the reason and the risk for each difference.
      *
-     * @param report what the changes were planned from
-     * @return the same for people and for pipelines
+     * @param report the report that the changes were planned from
+     * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain(TopicReport report) {
         return explain(report, Map.of());
     }
 
     /**
-     * Says for each difference what has become of it.
+     * Reports the outcome for each difference.
      *
-     * @param report what the changes were planned from
-     * @param outcomes how steps have ended, with details where there are some; others are still to be made
-     * @return the same for people and for pipelines
+     * @param report the report that the changes were planned from
+     * @param outcomes the outcomes of finished steps, with any details; other steps are reported as planned
+     * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain(TopicReport report, Map<TopicStep, PlanReport.Decision> outcomes) {
         return new PlanReport(clusterId, Map.of("topics", PlanEntries.of(report, this, outcomes)));
     }
 
-    /** {@return the changes for people; a line for each step, and one for each violation that stays} */
+    /** {@return a human-readable plan, with a line for each step and for each violation that is not fixed} */
     @Override
     public String describe() {
         if (steps.isEmpty() && leftOut.isEmpty()) {

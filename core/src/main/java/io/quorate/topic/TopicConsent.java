@@ -4,14 +4,14 @@ package io.quorate.topic;
 /**
  * Your consent to one risk for one topic. A consent that no change needs has no effect.
  *
- * @param topic its name
- * @param risk which risk
+ * @param topic the topic name
+ * @param risk the accepted risk
  */
 public record TopicConsent(String topic, Risk risk) {
     /**
-     * Checks that the risk is one that a change here can have.
+     * Validates the risk.
      *
-     * @throws IllegalArgumentException if consent would not help
+     * @throws IllegalArgumentException if the risk is {@code HEAVY}, {@code IDENTITY} or {@code IMPOSSIBLE}, which no consent overrides
      */
     public TopicConsent {
         // Callers pass on the risk of a drift, which a later release may lower.

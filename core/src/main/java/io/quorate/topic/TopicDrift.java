@@ -28,7 +28,7 @@ public sealed interface TopicDrift extends Finding {
     /** {@return the topic} */
     String topic();
 
-    /** {@return what it costs to remove the drift; a plan judges it in context, and names every risk} */
+    /** {@return the risk of fixing the drift; a plan assesses it in context, and names every risk} */
     Risk risk();
 
     /**
@@ -61,19 +61,15 @@ public sealed interface TopicDrift extends Finding {
         return Severity.VIOLATION;
     }
 
-    /**
-     * Tells whether {@code TopicReconciler} can remove it, given consent where the risk needs it.
-     *
-     * @return {@code true} if it can
-     */
+    /** {@return whether {@code TopicReconciler} can fix the drift, given consent if the risk requires it} */
     default boolean isFixableOnline() {
         return risk() == Risk.SAFE || risk().canBeConsentedTo();
     }
 
     /**
-     * A declared topic is not there.
+     * A declared topic does not exist.
      *
-     * @param policy what declares it
+     * @param policy the policy that declares the topic
      */
     record Missing(TopicPolicy policy) implements TopicDrift {
         @Override
@@ -111,10 +107,10 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * Something about a topic could not be read, so nobody knows whether it is as declared.
+     * Part of a topic's state could not be read, so the topic could not be verified.
      *
-     * @param topic its name
-     * @param gap what could not be read and why: denied is not the same as unreachable, and neither means absent
+     * @param topic the topic name
+     * @param gap what could not be read and why; it distinguishes denied from unreachable, and neither means that the topic is absent
      */
     record NotReadable(String topic, Gap gap) implements TopicDrift {
         @Override
@@ -149,9 +145,9 @@ public sealed interface TopicDrift extends Finding {
     /**
      * The topic was deleted and created again since its id was recorded.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param declared the id in the policy
-     * @param seen the id now
+     * @param seen the current topic id
      */
     record Recreated(String topic, Uuid declared, Uuid seen) implements TopicDrift {
         @Override
@@ -171,10 +167,10 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * A topic exists whose name the brokers cannot tell from the declared one in metrics.
+     * The declared name collides with an existing topic in metric names, because they differ only in '.' and '_'.
      *
      * @param topic the declared name
-     * @param existing the name that is there
+     * @param existing the name of the existing topic
      */
     record NameCollision(String topic, String existing) implements TopicDrift {
         @Override
@@ -198,9 +194,9 @@ public sealed interface TopicDrift extends Finding {
     /**
      * The topic has fewer partitions than declared.
      *
-     * @param topic its name
-     * @param declared how many there should be
-     * @param seen how many there are
+     * @param topic the topic name
+     * @param declared the declared partition range
+     * @param seen the actual partition count
      * @param risk {@link Risk#ORDERING}, or worse where keys, compaction or Kafka Streams depend on the number
      */
     record TooFewPartitions(String topic, PartitionRange declared, int seen, Risk risk) implements TopicDrift {
@@ -225,9 +221,9 @@ public sealed interface TopicDrift extends Finding {
     /**
      * The topic has more partitions than declared.
      *
-     * @param topic its name
-     * @param declared how many there should be
-     * @param seen how many there are
+     * @param topic the topic name
+     * @param declared the declared partition range
+     * @param seen the actual partition count
      */
     record TooManyPartitions(String topic, PartitionRange declared, int seen) implements TopicDrift {
         @Override
@@ -250,11 +246,11 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * Partitions do not have as many replicas as declared.
+     * The replication factor of some partitions differs from the declared one.
      *
-     * @param topic its name
-     * @param declared the replication factor that is declared
-     * @param partitions how many partitions have which replication factor; more than one entry if they differ
+     * @param topic the topic name
+     * @param declared the declared replication factor
+     * @param partitions the number of partitions by actual replication factor; more than one entry if partitions differ
      */
     record ReplicationFactor(String topic, int declared, SortedMap<Integer, Integer> partitions) implements TopicDrift {
         /** Copies the counts. */
@@ -286,7 +282,7 @@ public sealed interface TopicDrift extends Finding {
             return partitions.lastKey() > declared;
         }
 
-        /** Returns {@code false}: copies may take hours, so only {@link Mode#REASSIGN} makes them. */
+        /** Returns {@code false}: copying replicas may take hours, so only {@link Mode#REASSIGN} fixes this drift. */
         @Override
         public boolean isFixableOnline() {
             return false;
@@ -294,14 +290,14 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * A config has another value than declared.
+     * A config value differs from the declared one.
      *
-     * @param topic its name
-     * @param key the config
-     * @param declared the value that is declared
-     * @param seen the value that is in effect and where it comes from
-     * @param risk what it costs to change it
-     * @param reason why
+     * @param topic the topic name
+     * @param key the config name
+     * @param declared the declared value
+     * @param seen the effective value and its source
+     * @param risk the risk of changing the value
+     * @param reason the explanation of the risk
      */
     record Config(String topic, String key, String declared, ConfigValue seen, Risk risk, String reason)
             implements TopicDrift {
@@ -321,11 +317,10 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * A topic is there that no policy declares, and somebody answers for all topics with such names. Nothing here deletes it: {@code
-     * TopicOperations.delete} does, given its name and id.
+     * A topic with an owned name exists, but no policy declares it. Reconciliation never deletes it; use {@code TopicDeletion} for that.
      *
-     * @param topic its name
-     * @param severity a violation where the policies are exact
+     * @param topic the topic name
+     * @param severity a violation if the policies are exact
      */
     record Undeclared(String topic, Severity severity) implements TopicDrift {
         @Override
@@ -350,12 +345,12 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * A config is set on the topic that no policy declares.
+     * The topic has a config override that no policy declares.
      *
-     * @param topic its name
-     * @param key the config
-     * @param value what is set
-     * @param severity a violation where the policy is exact
+     * @param topic the topic name
+     * @param key the config name
+     * @param value the value of the override
+     * @param severity a violation if the policy is exact
      */
     record UndeclaredOverride(String topic, String key, String value, Severity severity) implements TopicDrift {
         @Override
@@ -377,10 +372,10 @@ public sealed interface TopicDrift extends Finding {
     /**
      * A config has the declared value only because the brokers' default is the same.
      *
-     * @param topic its name
-     * @param key the config
+     * @param topic the topic name
+     * @param key the config name
      * @param seen the value and where it comes from
-     * @param severity a violation where the policy pins defaults
+     * @param severity a violation if the policy pins defaults
      */
     record Inherited(String topic, String key, ConfigValue seen, Severity severity) implements TopicDrift {
         @Override
@@ -405,9 +400,9 @@ public sealed interface TopicDrift extends Finding {
     /**
      * The topic breaks a rule for all topics, or is not co-partitioned as declared.
      *
-     * @param topic its name
-     * @param describe what the rule requires and what was seen
-     * @param remedy what to do
+     * @param topic the topic name
+     * @param describe the requirement and the observed state
+     * @param remedy the recommended action
      */
     record RuleBroken(String topic, String describe, String remedy) implements TopicDrift {
         @Override

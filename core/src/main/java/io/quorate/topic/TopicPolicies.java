@@ -128,7 +128,7 @@ public final class TopicPolicies {
     /**
      * The former name of {@link #hasMultipleOwners}.
      *
-     * @return the same
+     * @return the result of {@link #hasMultipleOwners}
      * @deprecated use {@link #hasMultipleOwners}
      */
     @Deprecated
@@ -284,7 +284,7 @@ public final class TopicPolicies {
     /**
      * Returns whether validating a topic requires its configs, and therefore the DESCRIBE_CONFIGS ACL.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return {@code true} if a policy or a rule applies to its configs
      */
     public boolean needsConfigs(String topic) {
@@ -295,11 +295,10 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns whether a drift would harm an application that relies on these policies. Less than declared is harmful: a
-     * missing topic, fewer partitions or replicas, a shorter retention. More than declared is not, nor is a tuning
-     * config or an unreadable value. Every violation of an {@linkplain TopicPolicy#isExact() exact} policy is harmful.
-     * A broken rule is harmful on a topic that these policies name, match or own, but not on somebody else's.
-     * {@link #failingIfUnsafe()} narrows all this.
+     * Returns whether a drift would harm an application that relies on these policies. Less than declared is harmful: a missing topic,
+     * fewer partitions or replicas, a shorter retention. More than declared is not, nor is a tuning config or an unreadable value. Every
+     * violation of an {@linkplain TopicPolicy#isExact() exact} policy is harmful. A broken rule is harmful on a topic that these policies
+     * name, match or own, but not on any other topic. {@link #failingIfUnsafe()} narrows all this.
      *
      * <p>A retention of a topic that is declared only compacted, the compaction settings of one that is declared
      * {@code delete}, and patterns that contradict each other are not harmful either.
@@ -323,7 +322,7 @@ public final class TopicPolicies {
     /**
      * Returns whether validation needs to describe a topic. Other topics are skipped, which saves time and ACLs.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return {@code true} if it is owned, a policy or a rule applies to it, or its name collides with a declared one
      */
     public boolean concerns(String topic) {

@@ -67,7 +67,7 @@ public final class TopicPolicy {
     /**
      * Starts a policy for one topic.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return the builder
      * @throws IllegalArgumentException if the name is invalid or reserved for Kafka
      */
@@ -208,7 +208,7 @@ public final class TopicPolicy {
          * Sets the exact partition count. Without one, any count is accepted, and the topic is created only if it is
          * {@linkplain #coPartitionedWith co-partitioned}.
          *
-         * @param count at least 1
+         * @param count the partition count; at least 1
          * @return this builder
          */
         public Builder partitions(int count) {
@@ -230,7 +230,7 @@ public final class TopicPolicy {
         /**
          * Sets the replication factor. By default any is accepted, and Quorate chooses one for a new topic.
          *
-         * @param replicas at least 1
+         * @param replicas the number of replicas; at least 1
          * @return this builder
          * @throws IllegalArgumentException if it is less than 1
          */
@@ -270,7 +270,7 @@ public final class TopicPolicy {
         /**
          * Sets {@code min.insync.replicas}. If not set, it is not checked.
          *
-         * @param replicas at least 1
+         * @param replicas the number of replicas; at least 1
          * @return this builder
          */
         public Builder minInSyncReplicas(int replicas) {

@@ -50,7 +50,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     /**
      * Returns the drifts of one topic.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return its drifts and remarks
      */
     public List<TopicDrift> of(String topic) {

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules for every topic of a cluster, declared or not. Rules about replicas hold for Kafka's own topics, too; those
- * about names and partitions do not.
+ * Rules for every topic of a cluster, declared or not. Replication rules also apply to Kafka's internal topics; rules for names and
+ * partition counts do not.
  *
  * <p>Immutable and thread-safe.
  */
@@ -31,24 +31,19 @@ public final class TopicRules {
         this.racksSpanned = builder.racksSpanned;
     }
 
-    /** {@return a builder of rules that ask for nothing} */
+    /** {@return a builder with no rules set} */
     public static Builder builder() {
         return new Builder();
     }
 
-    /**
-     * Returns no rules.
-     *
-     * @return rules that every topic keeps
-     */
+    /** {@return an empty set of rules, which every topic satisfies} */
     public static TopicRules none() {
         return builder().build();
     }
 
     /**
-     * Returns the rules of a cluster that loses a broker without losing records or writes: replication factor at least 3,
-     * {@code min.insync.replicas} at least 2 and below the replication factor, no unclean leader election, and replicas
-     * spread over racks.
+     * Returns the rules for surviving the loss of a broker without losing records or write availability: replication factor at least 3,
+     * {@code min.insync.replicas} at least 2 and below the replication factor, no unclean leader election, and replicas spread over racks.
      *
      * @return the rules
      */
@@ -61,44 +56,36 @@ public final class TopicRules {
                 .build();
     }
 
-    /** {@return the fewest replicas; empty if any number will do} */
+    /** {@return the minimum replication factor; empty if unrestricted} */
     public OptionalInt minReplicationFactor() {
         return minReplicationFactor == 0 ? OptionalInt.empty() : OptionalInt.of(minReplicationFactor);
     }
 
     /**
-     * Returns the lowest {@code min.insync.replicas}; it must also be below the replication factor.
+     * Returns the lowest allowed {@code min.insync.replicas}. A topic's value must also be below its replication factor.
      *
-     * @return empty if any will do
+     * @return the minimum; empty if unrestricted
      */
     public OptionalInt minInSyncReplicas() {
         return minInSyncReplicas == 0 ? OptionalInt.empty() : OptionalInt.of(minInSyncReplicas);
     }
 
-    /**
-     * Tells whether {@code unclean.leader.election.enable} must be {@code false}.
-     *
-     * @return {@code true} if it must
-     */
+    /** {@return whether {@code unclean.leader.election.enable} must be {@code false}} */
     public boolean forbidsUncleanLeaderElection() {
         return !uncleanAllowed;
     }
 
-    /** {@return what the names of topics must match; empty if any name will do} */
+    /** {@return the pattern that topic names must match; empty if unrestricted} */
     public Optional<Pattern> namePattern() {
         return Optional.ofNullable(namePattern);
     }
 
-    /** {@return how many partitions a topic may have; empty if any number will do} */
+    /** {@return the allowed partition counts; empty if unrestricted} */
     public Optional<PartitionRange> partitions() {
         return Optional.ofNullable(partitions);
     }
 
-    /**
-     * Tells whether the replicas of a partition must be in as many racks as there can be.
-     *
-     * @return {@code true} if they must
-     */
+    /** {@return whether the replicas of each partition must span as many racks as possible} */
     public boolean wantsRacksSpanned() {
         return racksSpanned;
     }
@@ -145,11 +132,11 @@ public final class TopicRules {
         private Builder() {}
 
         /**
-         * Sets the fewest replicas. If not set, any number will do.
+         * Sets the minimum replication factor. Default: unrestricted.
          *
-         * @param replicas at least 1
+         * @param replicas the number of replicas; at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is not
+         * @throws IllegalArgumentException if {@code replicas} is less than 1
          */
         public Builder minReplicationFactor(int replicas) {
             this.minReplicationFactor = positive("minReplicationFactor", replicas);
@@ -157,12 +144,12 @@ public final class TopicRules {
         }
 
         /**
-         * Sets the lowest {@code min.insync.replicas}; it must also be below the replication factor of each topic. If not
-         * set, any will do.
+         * Sets the lowest allowed {@code min.insync.replicas}. A topic's value must also be below its replication factor. Default:
+         * unrestricted.
          *
-         * @param replicas at least 1
+         * @param replicas the number of replicas; at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is not
+         * @throws IllegalArgumentException if {@code replicas} is less than 1
          */
         public Builder minInSyncReplicas(int replicas) {
             this.minInSyncReplicas = positive("minInSyncReplicas", replicas);
@@ -170,7 +157,7 @@ public final class TopicRules {
         }
 
         /**
-         * Wants {@code unclean.leader.election.enable} to be {@code false}. If not set, it may be either.
+         * Requires {@code unclean.leader.election.enable} to be {@code false}. By default, either value is allowed.
          *
          * @return this builder
          */
@@ -180,7 +167,7 @@ public final class TopicRules {
         }
 
         /**
-         * Sets what the whole name of a topic must match. If not set, any name will do.
+         * Sets the pattern that the entire topic name must match. Default: unrestricted.
          *
          * @param pattern a regular expression
          * @return this builder
@@ -191,10 +178,10 @@ public final class TopicRules {
         }
 
         /**
-         * Sets how many partitions a topic may have. If not set, any number will do.
+         * Sets the allowed partition counts. Default: unrestricted.
          *
-         * @param minimum the fewest, at least 1
-         * @param maximum the most
+         * @param minimum the minimum count, at least 1
+         * @param maximum the maximum count
          * @return this builder
          */
         public Builder partitionsBetween(int minimum, int maximum) {
@@ -203,7 +190,7 @@ public final class TopicRules {
         }
 
         /**
-         * Wants the replicas of each partition in as many racks as there can be. If not set, they may be anywhere.
+         * Requires the replicas of each partition to span as many racks as possible. By default, any placement is allowed.
          *
          * @return this builder
          */
@@ -216,7 +203,8 @@ public final class TopicRules {
          * Returns the rules.
          *
          * @return immutable rules
-         * @throws IllegalArgumentException if no topic can keep them
+         * @throws IllegalArgumentException if both minimums are set, and {@code minInSyncReplicas} is not below
+         *     {@code minReplicationFactor}
          */
         public TopicRules build() {
             if (minReplicationFactor > 0 && minInSyncReplicas >= minReplicationFactor) {

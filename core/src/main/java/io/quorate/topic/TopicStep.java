@@ -17,28 +17,24 @@ public sealed interface TopicStep {
     /** {@return the topic} */
     String topic();
 
-    /**
-     * Says what is changed.
-     *
-     * @return a phrase
-     */
+    /** {@return a human-readable description of the change} */
     String describe();
 
     /**
-     * The topic is created. With three or more replicas and no declared {@code min.insync.replicas}, it also gets the value 2 if the
-     * cluster's default is lower.
+     * Creates a topic. With three or more replicas and no declared {@code min.insync.replicas}, it also gets the value 2 if the cluster's
+     * default is lower.
      *
-     * @param topic its name
-     * @param partitions how many partitions
-     * @param replicationFactor how many replicas of each, or {@link #CHOSEN} or {@link #CLUSTER_DEFAULT}
-     * @param configs what is set on it
+     * @param topic the topic name
+     * @param partitions the partition count
+     * @param replicationFactor the replication factor, or {@link #CHOSEN} or {@link #CLUSTER_DEFAULT}
+     * @param configs the topic configs
      */
     record Create(String topic, int partitions, int replicationFactor, Map<String, String> configs)
             implements TopicStep {
-        /** The factor is chosen at creation: three, fewer on a smaller cluster, and more if the cluster's default is higher. */
+        /** The replication factor is chosen at creation: three, fewer on a smaller cluster, or the cluster's default if that is higher. */
         public static final int CHOSEN = 0;
 
-        /** The factor is left to the cluster. */
+        /** The cluster's default replication factor is used. */
         public static final int CLUSTER_DEFAULT = -1;
 
         /** Copies the configs. */
@@ -63,12 +59,12 @@ public sealed interface TopicStep {
     }
 
     /**
-     * Partitions are added.
+     * Adds partitions to a topic.
      *
-     * @param topic its name
-     * @param id its id when it was planned
-     * @param from how many it had then
-     * @param to how many it will have
+     * @param topic the topic name
+     * @param id the topic id at planning time
+     * @param from the partition count at planning time
+     * @param to the new partition count
      */
     record GrowPartitions(String topic, Uuid id, int from, int to) implements TopicStep {
         @Override
@@ -78,12 +74,12 @@ public sealed interface TopicStep {
     }
 
     /**
-     * Partitions get more or fewer replicas.
+     * Changes the replication factor of a topic.
      *
-     * @param topic its name
-     * @param id its id when it was planned
-     * @param from how many partitions had which replication factor then
-     * @param to the replication factor that all will have
+     * @param topic the topic name
+     * @param id the topic id at planning time
+     * @param from the number of partitions by replication factor, at planning time
+     * @param to the new replication factor of all partitions
      */
     record ChangeReplicationFactor(String topic, Uuid id, SortedMap<Integer, Integer> from, int to)
             implements TopicStep {
@@ -100,12 +96,12 @@ public sealed interface TopicStep {
     }
 
     /**
-     * Configs of the topic are set or removed, all of them or none.
+     * Sets and removes topic configs atomically.
      *
-     * @param topic its name
-     * @param id its id when it was planned
-     * @param set what is set
-     * @param removed which keys go back to the brokers' default
+     * @param topic the topic name
+     * @param id the topic id at planning time
+     * @param set the configs to set
+     * @param removed the keys that revert to the broker default
      * @param before the effective values of these keys when it was planned, those of other configs on which the risk depends, and
      *     under {@code default of KEY} the brokers' defaults of a key that is inherited or removed, if they are known
      */

@@ -13,7 +13,7 @@ public final class TopicsViolatedException extends KafkaOperationException {
     /**
      * Creates the exception.
      *
-     * @param report what was found
+     * @param report the report with the violations
      * @param details the violations, and why any attempt to fix them failed
      */
     public TopicsViolatedException(TopicReport report, String details) {
@@ -21,7 +21,7 @@ public final class TopicsViolatedException extends KafkaOperationException {
         this.report = report;
     }
 
-    /** {@return what was found} */
+    /** {@return the report with the violations} */
     public TopicReport report() {
         return report;
     }

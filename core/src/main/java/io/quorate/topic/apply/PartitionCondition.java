@@ -9,7 +9,7 @@ package io.quorate.topic.apply;
  * the value that brokers enforce, and {@code Partition.isUnderReplicated()} compares with the target of a reassignment.
  */
 public enum PartitionCondition {
-    /** It has no leader. */
+    /** The partition has no leader. */
     UNAVAILABLE,
     /** Its ISR is smaller than its replica list, not counting the replicas that a reassignment is adding. */
     UNDER_REPLICATED,

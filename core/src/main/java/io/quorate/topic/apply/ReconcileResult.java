@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What was found, what was changed, and what is left.
+ * The result of a reconciliation: the drifts found, the changes made and the remaining drifts.
  *
- * @param before every drift before
- * @param changes what was planned
- * @param results what became of each step, in the order of the steps
- * @param after every drift that is left, read again from the cluster
+ * @param before the drifts before the changes
+ * @param changes the planned changes
+ * @param results the result of each step, in order
+ * @param after the remaining drifts, read again from the cluster
  */
 public record ReconcileResult(TopicReport before, TopicChanges changes, List<StepResult> results, TopicReport after)
         implements OperationResult {
@@ -41,7 +41,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     }
 
     /**
-     * Tells whether every topic is as declared now, and can be used.
+     * Returns whether every topic now matches its declaration and is usable.
      *
      * @return {@code true} if nothing is left to do; {@code false} while replicas are being copied
      */
@@ -69,9 +69,9 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     }
 
     /**
-     * Says for each difference what has become of it. Differences that appeared meanwhile are among them.
+     * Reports the outcome for each difference. Includes differences that appeared during the run.
      *
-     * @return the same for people and for pipelines
+     * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain() {
         Map<TopicStep, Decision> outcomes = new HashMap<>();
@@ -145,11 +145,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 .map(warning -> "warning: " + warning);
     }
 
-    /**
-     * Returns the result for people.
-     *
-     * @return what was done, and what is left
-     */
+    /** {@return a human-readable summary of the changes made and the remaining drifts} */
     @Override
     public String describe() {
         String done = results.isEmpty()

@@ -28,7 +28,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Deletes the oldest records of partitions, by a plan that names the groups that have not read them. Deleted records cannot be restored.
+ * Deletes the oldest records of partitions, using a plan that lists the groups that have not read them. Deleted records cannot be restored.
  *
  * <pre>{@code
  * RecordDeletionPlan plan = quorate.recordDeletion().plan("orders", midnight).movingGroups();
@@ -36,13 +36,14 @@ import org.apache.kafka.common.TopicPartition;
  * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).requireSuccess();
  * }</pre>
  *
- * <p>Needs DELETE on the topics, and DESCRIBE on the groups to name them. Moving a group needs READ on it and on the topics. If no broker
- * answers, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Needs DELETE on the topics, and DESCRIBE on the groups to name them. Moving a group's offsets needs READ on it and on the topics. If
+ * no broker responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns {@code Admin}
+ * and closes it.
  *
- * <p>A plan is refused for an internal topic, {@code cleanup.policy=compact}, a partition without a leader, a time in
- * the future, and an offset beyond the end or inside an open transaction. If groups may be hidden or cannot be read, it
- * says so but is not refused. A deletion succeeds once every live replica has confirmed the new start. After a timeout,
- * apply the same plan again; if a group could not be moved, plan the same offsets again.
+ * <p>A plan is refused for an internal topic, {@code cleanup.policy=compact}, a partition without a leader, a time in the future, and an
+ * offset beyond the end or inside an open transaction. If groups may be hidden or cannot be read, it says so but is not refused. A deletion
+ * succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again; if a group could not
+ * be moved, plan the same offsets again.
  */
 public final class RecordDeletion {
     private final AdminCalls calls;
@@ -56,12 +57,12 @@ public final class RecordDeletion {
     }
 
     /**
-     * Returns one for a cluster.
+     * Returns the record deletion API for a cluster.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the deadline of each call, more than zero
-     * @param time the clock that tells whether a time is in the future
-     * @return the deletion
+     * @param callTimeout the timeout of each call; must be positive
+     * @param time the clock, used to reject timestamps in the future
+     * @return the new instance
      */
     public static RecordDeletion using(Admin admin, Duration callTimeout, Time time) {
         return new RecordDeletion(
@@ -71,18 +72,18 @@ public final class RecordDeletion {
     }
 
     /**
-     * {@return a deletion that checks a cut by time against the record before it, as after {@code Quorate.connect}}
-     * @param records of the same cluster
+     * {@return a copy that verifies a timestamp-based cutoff by reading the preceding record, as with {@code Quorate.connect}}
+     * @param records the records API of the same cluster
      */
     public RecordDeletion checkWith(Records records) {
         return new RecordDeletion(calls, time, new PrecedingRecords(Objects.requireNonNull(records, "records")));
     }
 
     /**
-     * Plans to delete the records before offsets. Changes nothing.
+     * Plans to delete the records before the given offsets. Changes nothing.
      *
-     * @param before the first offset to keep, by partition; -1 for the last stable offset as it is now. An empty map deletes nothing
-     * @return what would be deleted, who has not read it, and everything that stands against it
+     * @param before the first offset to keep, by partition; -1 for the current last stable offset. An empty map deletes nothing
+     * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan plan(Map<TopicPartition, Long> before) {
         return new DeletionReader(
@@ -92,16 +93,17 @@ public final class RecordDeletion {
     }
 
     /**
-     * Plans to delete, in each partition, what precedes the first record at or after a time, up to the last stable offset. Changes nothing.
+     * Plans to delete, in each partition, everything before the first record at or after a time, up to the last stable offset. Changes
+     * nothing.
      *
-     * <p>Records without a timestamp are kept, with a note, unless an older record follows them. To find them after old records,
-     * this reads the record before each cut, which needs {@link #checkWith} and READ on the topic. Otherwise brokers reveal them only
-     * if their producer is idempotent (with READ), or if they fill a segment before newer records (Kafka 3.0). The rest count as old,
-     * and the plan says that it could not check.
+     * <p>Records without a timestamp are kept, with a note, unless an older record follows them. To find them after old records, this reads
+     * the record before each cutoff, which needs {@link #checkWith} and READ on the topic. Otherwise brokers reveal them only if their
+     * producer is idempotent (with READ), or if they fill a segment before newer records (Kafka 3.0). The rest count as old, and the plan
+     * says that it could not check.
      *
      * @param topic the topic
      * @param before the time; one in the future is refused
-     * @return what would be deleted, who has not read it, and everything that stands against it
+     * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan plan(String topic, Instant before) {
         return new DeletionReader(calls, Set.of(topic)).beforeTime(before, time.now(), preceding);
@@ -110,21 +112,21 @@ public final class RecordDeletion {
     /**
      * Plans to delete every record that a topic has now, whatever its timestamp. Changes nothing.
      *
-     * <p>Records that are written after this call are kept, also if the plan is stored and applied later. So are those from the
-     * start of an open transaction onwards, and the plan warns of that.
+     * <p>Records that are written after this call are kept, even if the plan is stored and applied later. So are those from the start of an
+     * open transaction onwards, and the plan warns of that.
      *
      * @param topic the topic
-     * @return what would be deleted, who has not read it, and everything that stands against it
+     * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan planPurge(String topic) {
         return new DeletionReader(calls, Set.of(topic)).allRecords();
     }
 
     /**
-     * Plans what an {@code --offset-json-file} of {@code kafka-delete-records.sh} says, as {@link #plan(Map)} does. Changes nothing.
+     * Plans from an {@code --offset-json-file} of {@code kafka-delete-records.sh}, as {@link #plan(Map)} does. Changes nothing.
      *
      * @param offsetJsonFile the file
-     * @return what would be deleted, who has not read it, and everything that stands against it
+     * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
      * @throws IOException if the file cannot be read
      * @throws IllegalArgumentException if it is malformed, or names a partition twice
      */
@@ -133,9 +135,8 @@ public final class RecordDeletion {
     }
 
     /**
-     * Reads back a plan that another process made. It has the offsets that were shown, also if it deletes by age.
-     * {@link #apply} refuses it if it no longer holds, and says what has changed.
-     * Sends no request.
+     * Reads back a plan that another process made. It keeps the reviewed offsets, even if it was planned by timestamp. {@link #apply}
+     * refuses it if it no longer holds, and says what has changed. Sends no request.
      *
      * @param json the result of {@link RecordDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint
@@ -154,19 +155,19 @@ public final class RecordDeletion {
      *
      * @param plan the plan
      * @param consents {@link Risk#DATA_LOSS} for each topic that loses records
-     * @return what was done, and why the rest was not
+     * @return the result, with the reason for each failure
      */
     public OperationResult apply(RecordDeletionPlan plan, TopicConsent... consents) {
         return apply(plan, List.of(consents));
     }
 
     /**
-     * Applies a plan. Nothing is deleted if it has problems, a consent is missing, the cluster or a topic is another one, or a group
-     * would lose more than the plan says. After that, each partition succeeds or fails alone.
+     * Applies a plan. Nothing is deleted if it has problems, a consent is missing, the cluster id or a topic id differs, or a group would
+     * lose more than the plan says. After that, each partition succeeds or fails independently.
      *
      * @param plan the plan
      * @param consents {@link Risk#DATA_LOSS} for each topic that loses records
-     * @return a success if the new start of every partition was read back, and the groups were moved if the plan says so
+     * @return a success if every new log start offset was read back, and group offsets were moved if the plan says so
      */
     public OperationResult apply(RecordDeletionPlan plan, Collection<TopicConsent> consents) {
         List<String> problems = new ArrayList<>(plan.problems());

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** What a deletion of records will do, or why it is refused. Nothing has been changed yet. Immutable. */
+/** A plan to delete records, with any problems that block it. Nothing has been changed yet. Immutable. */
 public final class RecordDeletionPlan implements Plan {
     static final String KIND = "record deletion";
 
@@ -42,29 +42,29 @@ public final class RecordDeletionPlan implements Plan {
     private final List<String> notes;
 
     /**
-     * What is deleted from one partition. Counts are of offsets, not records: compaction and transactions leave holes.
+     * The offset range to delete from one partition. Counts are of offsets, not records: compaction and transactions leave holes.
      *
      * @param partition the partition
      * @param before the first offset that is kept
-     * @param logStart the first offset of the log when the plan was made
-     * @param logEnd the end of the log when the plan was made
+     * @param logStart the log start offset when the plan was made
+     * @param logEnd the log end offset when the plan was made
      */
     public record Cut(TopicPartition partition, long before, long logStart, long logEnd) {
-        /** {@return how many offsets are deleted; 0 if the log starts there or later} */
+        /** {@return the number of offsets deleted; 0 if the log already starts at or after {@code before}} */
         public long deleted() {
             return Math.max(0, before - logStart);
         }
     }
 
     /**
-     * A group that has not reached the new start of a partition.
+     * A group that has not consumed up to the new log start offset of a partition.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @param partition the partition
      * @param commit its committed offset; empty if it reads the topic and has none in this partition
      * @param unread how many of the deleted offsets it has not read
-     * @param needsMove whether its commit would be outside the log, so that {@code auto.offset.reset} decides where it continues;
-     *     the brokers move share groups themselves
+     * @param needsMove whether its committed offset would be out of range, so that {@code auto.offset.reset} decides where it resumes; the
+     *     brokers move share groups themselves
      */
     public record AffectedGroup(
             String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
@@ -103,17 +103,17 @@ public final class RecordDeletionPlan implements Plan {
         return new RecordDeletionPlan(this, movesGroups, caveats);
     }
 
-    /** {@return what is deleted from each partition, in order} */
+    /** {@return the offset range to delete from each partition, in order} */
     public List<Cut> cuts() {
         return cuts;
     }
 
-    /** {@return the groups that have not reached the new start; with gaps if there may be more} */
+    /** {@return the groups that have not consumed up to the new log start offset; with gaps if there may be more} */
     public Observed<List<AffectedGroup>> groups() {
         return groups;
     }
 
-    /** {@return everything that stands against it, for people; empty if it can be applied} */
+    /** {@return human-readable descriptions of the problems that block the plan; empty if it can be applied} */
     public List<String> problems() {
         return problems;
     }
@@ -128,8 +128,9 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     /**
-     * Returns a plan that also moves the commits of the affected groups to the new start. Otherwise a consumer with the default
-     * {@code auto.offset.reset=latest} also skips the records that are kept. Applying it is refused while such a group has members.
+     * Returns a plan that also moves the committed offsets of the affected groups to the new log start offset. Otherwise a consumer with
+     * the default {@code auto.offset.reset=latest} also skips the records that are kept. Applying it is refused while such a group has
+     * members.
      *
      * @return the plan
      */
@@ -137,7 +138,7 @@ public final class RecordDeletionPlan implements Plan {
         return new RecordDeletionPlan(this, true, notes);
     }
 
-    /** {@return whether it moves the affected groups to the new start} */
+    /** {@return whether the plan moves the committed offsets of affected groups to the new log start offset} */
     public boolean movesGroups() {
         return movesGroups;
     }
@@ -154,7 +155,7 @@ public final class RecordDeletionPlan implements Plan {
         return cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before));
     }
 
-    /** {@return a line for each problem, partition and affected group, and what could not be seen} */
+    /** {@return a line for each problem, partition and affected group, and what could not be read} */
     @Override
     public String describe() {
         List<String> lines = new ArrayList<>();

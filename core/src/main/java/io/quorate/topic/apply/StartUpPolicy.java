@@ -18,8 +18,8 @@ public sealed interface StartUpPolicy {
     /**
      * Retries while that may help, with exponential backoff and jitter.
      *
-     * <p>It retries while no broker answers, too few brokers have started for a new topic, or, in mode
-     * {@code VALIDATE}, a topic is missing. It pauses for 200 ms to 10 s.
+     * <p>It retries while no broker responds, too few brokers have started for a new topic, or, in mode {@code VALIDATE}, a topic is
+     * missing. It pauses for 200 ms to 10 s.
      *
      * @param timeout the time limit
      * @return the policy

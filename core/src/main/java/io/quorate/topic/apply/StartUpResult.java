@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether an application may start with the topics that it found. Differences that {@linkplain TopicPolicies#isHarmful would harm it}
- * are violations; the others are warnings. A rollback fails the check if the newer version left less than the older one declares, such as
- * a shorter retention; {@link TopicPolicies#failingIfUnsafe()} tolerates that. Immutable.
+ * Whether an application may start with the topics that it found. Differences that {@linkplain TopicPolicies#isHarmful would harm it} are
+ * violations; the others are warnings. A rollback fails the check if the newer version reduced a setting below what the older one declares,
+ * such as a shorter retention; {@link TopicPolicies#failingIfUnsafe()} tolerates that. Immutable.
  */
 public final class StartUpResult implements OperationResult {
 

@@ -9,33 +9,36 @@ import io.quorate.topic.TopicStep;
  * The result of one step.
  *
  * @param step the step
- * @param outcome how it ended
- * @param detail what the brokers said, or what was seen
+ * @param outcome the outcome
+ * @param detail the broker's error message, or the observed state
  */
 public record StepResult(TopicStep step, Outcome outcome, String detail) implements OperationResult {
-    /** How a step ended. */
+    /** The outcome of a step. */
     public enum Outcome {
-        /** Done, and the topic is usable. */
+        /** Applied, and the topic is usable. */
         DONE,
-        /** Another client made the change first. If a topic that it created differs from the plan, the detail says how, and the step is no success. */
+        /**
+         * Another client made the change first. If a topic that it created differs from the plan, the detail says how, and the step is not
+         * a success.
+         */
         DONE_BY_ANOTHER,
-        /** Done, and the topic has no leader yet, or fewer in-sync replicas than writes need. */
+        /** Applied, but the topic has no leader yet, or too few in-sync replicas to accept writes. */
         NOT_USABLE_YET,
-        /** Not done: the topic is not what the step was planned from, or not in a state in which it is safe. */
+        /** Not applied: the topic has changed since planning, or the step is unsafe in the topic's current state. */
         REFUSED_STALE,
-        /** Not done: the brokers refuse it. */
+        /** Not applied: the brokers rejected the change. */
         REFUSED_BY_BROKER,
-        /** Not done: the principal may not. */
+        /** Not applied: the principal is not authorized. */
         DENIED,
-        /** Perhaps done: nobody answered in time. */
+        /** Outcome unknown: no broker responded in time. */
         UNREACHABLE,
-        /** Begun: replicas are being copied, and {@link TopicReconciler#reassignment()} tells how far that is. */
+        /** In progress: replicas are being copied, and {@link TopicReconciler#reassignment()} reports the progress. */
         REASSIGNING,
-        /** Not all partitions have the declared number of replicas: that was refused, cancelled, or has failed. */
+        /** Some partitions do not have the declared replication factor: the reassignment was refused, was cancelled, or failed. */
         NOT_REASSIGNED
     }
 
-    /** {@return the result for people} */
+    /** {@return a human-readable description of the result} */
     @Override
     public String describe() {
         return Reasons.from(outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")"), detail);

@@ -19,10 +19,11 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Deletes a topic, by a plan that names who still uses it. A deleted topic cannot be restored, and Kafka also deletes its commits.
+ * Deletes a topic, using a plan that shows whether it is still in use. A deleted topic cannot be restored, and Kafka also deletes its
+ * committed offsets.
  *
- * <p>Needs Kafka 3.1, DELETE on the topic, and DESCRIBE on the groups to name them. A plan is refused for an internal topic. If groups or logs
- * cannot be read, it says so but is not refused. Consumers without a group cannot be seen. If no broker answers, each method throws
+ * <p>Needs Kafka 3.1, DELETE on the topic, and DESCRIBE on the groups to name them. A plan is refused for an internal topic. If groups or
+ * logs cannot be read, it says so but is not refused. Consumers without a group cannot be seen. If no broker responds, each method throws
  * {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TopicDeletion {
@@ -35,10 +36,10 @@ public final class TopicDeletion {
     }
 
     /**
-     * {@return one for a cluster}
+     * {@return the topic deletion API for a cluster}
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the deadline of each call, more than zero
-     * @param time the clock that tells the age of the last write
+     * @param callTimeout the timeout of each call; must be positive
+     * @param time the clock, used to compute the age of the last write
      */
     public static TopicDeletion using(Admin admin, Duration callTimeout, Time time) {
         return new TopicDeletion(
@@ -47,17 +48,16 @@ public final class TopicDeletion {
     }
 
     /**
-     * {@return what deleting a topic would destroy, and who uses it} Changes nothing.
-     * @param topic its name
+     * {@return a plan that shows the data that would be deleted and the groups that use the topic} Changes nothing.
+     * @param topic the topic name
      */
     public TopicDeletionPlan plan(String topic) {
         return new DeletionReader(calls, Set.of(topic), DeletionRules::withoutId).wholeTopic(topic, time.now());
     }
 
     /**
-     * Reads back a plan that another process made. It knows the readers and the last write that were shown.
-     * {@link #apply} refuses it if it no longer holds, and says what has changed.
-     * Sends no request.
+     * Reads back a plan that another process made. It keeps the consumer groups and the last write time that were reviewed. {@link #apply}
+     * refuses it if it no longer holds, and says what has changed. Sends no request.
      *
      * @param json the result of {@link TopicDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint
@@ -71,9 +71,9 @@ public final class TopicDeletion {
     }
 
     /**
-     * Deletes the topic by its id. Nothing is deleted if the plan has problems, the consent is missing, the cluster or the topic is another
-     * one, or the topic is used more than the plan says: another group is active or further behind, or records were written although the
-     * plan showed none from the last minute.
+     * Deletes the topic by its id. Nothing is deleted if the plan has problems, the consent is missing, the cluster id or topic id differs,
+     * or the topic is used more than the plan says: another group is active or further behind, or records were written although the plan
+     * showed none from the last minute.
      *
      * @param plan the plan
      * @param consents {@code DATA_LOSS} for the topic, even if it is empty

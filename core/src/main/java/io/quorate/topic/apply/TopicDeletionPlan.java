@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
-/** What deleting a topic will destroy, or why it is refused. Nothing has been changed yet. Immutable. */
+/** A plan to delete a topic, with the data that would be lost and any blocking problems. Nothing has been changed yet. Immutable. */
 public final class TopicDeletionPlan implements Plan {
     static final String KIND = "topic deletion";
 
@@ -84,7 +84,7 @@ public final class TopicDeletionPlan implements Plan {
         return lastWrite;
     }
 
-    /** {@return everything that stands against it, for people; empty if it can be applied} */
+    /** {@return human-readable descriptions of the problems that block the plan; empty if it can be applied} */
     public List<String> problems() {
         return records.problems();
     }
@@ -115,7 +115,7 @@ public final class TopicDeletionPlan implements Plan {
         return problems;
     }
 
-    /** {@return the size of the topic, its last write, a line for each group, and what could not be seen} */
+    /** {@return the size of the topic, its last write, a line for each group, and what could not be read} */
     @Override
     public String describe() {
         List<String> lines = new ArrayList<>(List.of("Delete topic " + topic));
@@ -146,7 +146,10 @@ public final class TopicDeletionPlan implements Plan {
         return String.join("\n  ", lines) + "\n";
     }
 
-    /** {@return the JSON of a {@link RecordDeletionPlan} without {@code movesGroups}, and with {@code topic}, {@code activeGroups}, {@code lastWrite} and any {@code streamsWarnings}} */
+    /**
+     * {@return the JSON of a {@link RecordDeletionPlan} without {@code movesGroups}, plus {@code topic}, {@code activeGroups},
+     * {@code lastWrite} and any {@code streamsWarnings}}
+     */
     @Override
     public String toJson() {
         return approval()

@@ -85,7 +85,7 @@ public final class TopicOperations {
     /**
      * Lists the topics that this principal may describe, including internal topics. Changes nothing.
      *
-     * @return by name, in alphabetical order
+     * @return the topics by name, in alphabetical order
      * @throws TopicOperationException if one of them could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
@@ -98,7 +98,7 @@ public final class TopicOperations {
     /**
      * Reads one topic. Changes nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return the topic; empty if it does not exist
      * @throws TopicOperationException if it could not be described, for example without an ACL
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -112,7 +112,7 @@ public final class TopicOperations {
     /**
      * Reads one topic. Changes nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return the topic; empty if it does not exist
      * @throws TopicOperationException if it could not be described, for example without an ACL
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -124,7 +124,7 @@ public final class TopicOperations {
     /**
      * Reads one topic, and returns it as a human-readable table. Changes nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return its id and the configs that are set on it, and a row for each partition with leader, replicas and ISR
      * @throws TopicOperationException if it does not exist or could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -138,7 +138,7 @@ public final class TopicOperations {
      * Creates a topic with the brokers' {@code num.partitions} and {@code default.replication.factor}, as {@link
      * #create(NewTopic)} does.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return the topic, read back from the cluster
      * @throws TopicOperationException if it exists, or the brokers reject it
      */
@@ -179,7 +179,7 @@ public final class TopicOperations {
      * Reads the configs of a topic that are set on it or on its brokers, or affect durability and retention. Changes
      * nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return the configs with their sources
      * @throws TopicOperationException if they could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -196,7 +196,7 @@ public final class TopicOperations {
      * Finds the groups of any type that have a committed offset in a topic, or a member that is assigned to it. A consumer that
      * neither joins a group nor commits cannot be seen. Needs DESCRIBE on the topic and the groups. Changes nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return the groups by id, each with all of its topics; partial if groups or their other topics may be hidden or could not
      *     be read
      * @throws TopicOperationException if the topic does not exist or could not be read
@@ -217,7 +217,7 @@ public final class TopicOperations {
      * Plans to raise the partition count of an existing topic, with the checks and ACLs of a declared one. Changes nothing.
      * Pass the plan to {@link TopicReconciler#applyPlan}, which fails if a consent is missing or the topic has more partitions.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param total the partition count afterwards; the plan is empty if the topic has that many
      * @param accepted {@link Risk#ORDERING}, because keys map to other partitions; a compacted topic needs {@link Risk#DATA_LOSS}
      * @return the step, or why it is left out; it never creates a topic
@@ -254,7 +254,7 @@ public final class TopicOperations {
      * reassignment is ruled out by a partition with as many replicas, all in sync. Kafka offers no way to exclude one
      * that starts between the check and the write.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param from the current count, which guards against concurrent changes
      * @param to the new count
      * @throws TopicOperationException if the current count differs, a reassignment interferes, or the brokers reject
@@ -271,7 +271,7 @@ public final class TopicOperations {
      * keeps eligible leader replicas ({@link ElrImpact}); {@code Quorate.configs()} accepts consent to that.
      * Needs DESCRIBE and ALTER_CONFIGS on the topic.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param values by key
      * @throws TopicOperationException if the brokers reject it, or the change would discard eligible leader replicas
      * @deprecated asks for no consent, even if records are lost; use {@code Quorate.configs()}
@@ -290,7 +290,7 @@ public final class TopicOperations {
      * Removes configs from a topic, atomically, so that the broker defaults apply. Refuses {@code min.insync.replicas}
      * as {@link #setConfigs} does.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param keys the configs to remove
      * @throws TopicOperationException if the brokers reject it
      * @deprecated asks for no consent, even if records are lost; use {@code Quorate.configs()}
@@ -308,7 +308,7 @@ public final class TopicOperations {
      * Permanently deletes a topic and its records. It is deleted by id, so a recreated topic of the same name is safe.
      * Requires Kafka 3.1, and DELETE on the topic.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param id its id
      * @throws TopicOperationException if the topic has a different id or does not exist, or the brokers reject the
      *     request; nothing is deleted then
@@ -322,10 +322,10 @@ public final class TopicOperations {
     /**
      * Finds the first record at or after a time in each partition. Changes nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param time the time
-     * @return by partition, the offset; where all records are older, the end of the partition. Records without a timestamp are
-     *     not passed over where the brokers reveal them; no record is read to check
+     * @return the offsets by partition, or the log end offset if all records are older. Records without a timestamp are not skipped if the
+     *     brokers reveal them; no record is fetched to check
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
@@ -339,7 +339,7 @@ public final class TopicOperations {
     /**
      * Reads the log start offsets. Changes nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return by partition, the offset of the first record that is retained
      * @throws TopicOperationException if one of them could not be read
      */
@@ -350,7 +350,7 @@ public final class TopicOperations {
     /**
      * Reads the log end offsets. Changes nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return by partition, the offset that the next record gets
      * @throws TopicOperationException if one of them could not be read
      */
@@ -359,11 +359,11 @@ public final class TopicOperations {
     }
 
     /**
-     * Asks each partition for an offset, as {@code kafka-get-offsets.sh --time} does. Changes nothing.
+     * Looks up an offset in each partition, as {@code kafka-get-offsets.sh --time} does. Changes nothing.
      *
-     * @param topic its name
-     * @param spec which offset; {@code OffsetSpec.maxTimestamp()} needs Kafka 3.0
-     * @return by partition; one that has no such offset is left out
+     * @param topic the topic name
+     * @param spec the offset to look up; {@code OffsetSpec.maxTimestamp()} needs Kafka 3.0
+     * @return the offsets by partition; partitions without such an offset are omitted
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, OffsetSpec spec) {
@@ -371,12 +371,12 @@ public final class TopicOperations {
     }
 
     /**
-     * Asks some partitions for an offset; the others need not be online. Changes nothing.
+     * Looks up an offset in the given partitions; the others need not be online. Changes nothing.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param partitions the partitions; an empty set selects none
-     * @param spec which offset
-     * @return by partition; one that has no such offset is left out
+     * @param spec the offset to look up
+     * @return the offsets by partition; partitions without such an offset are omitted
      * @throws TopicOperationException if one of them does not exist or could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, Set<Integer> partitions, OffsetSpec spec) {

@@ -9,18 +9,18 @@ import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Copies or drops replicas for {@link io.quorate.topic.Mode#REASSIGN}. {@code io.quorate:quorate-reassignment} has one, which
- * {@link TopicReconciler} finds with {@link java.util.ServiceLoader}; there is no need to write another. Must be thread-safe.
+ * Adds or removes replicas for {@link io.quorate.topic.Mode#REASSIGN}. {@code io.quorate:quorate-reassignment} provides the implementation,
+ * which {@link TopicReconciler} finds with {@link java.util.ServiceLoader}; there is no need to write another. Must be thread-safe.
  */
 public interface TopicReassigner {
     /**
-     * What is to be changed, and where.
+     * A request to change replication factors.
      *
      * @param admin a client of the cluster; stays open until the reassignment has ended
-     * @param callTimeout the deadline of each single call
+     * @param callTimeout the timeout of each call
      * @param time the clock
-     * @param replicationFactors by topic, how many replicas each of its partitions gets
-     * @param bytesPerSecond how much each broker may send, and how much receive; empty for no throttle
+     * @param replicationFactors the target replication factor, by topic
+     * @param bytesPerSecond the replication throttle of each broker, in each direction; empty for no throttle
      */
     record Request(
             Admin admin,
@@ -35,20 +35,20 @@ public interface TopicReassigner {
     }
 
     /**
-     * Begins to change replicas, in a thread of its own. Changes the cluster.
+     * Starts the reassignment on a separate thread. Changes the cluster.
      *
-     * @param request what is to be changed
-     * @return the reassignment that is going on, of all topics but those that {@link TopicReassignment#refused()} names
+     * @param request the requested changes
+     * @return the running reassignment, which covers all topics except those in {@link TopicReassignment#refused()}
      * @throws io.quorate.error.KafkaOperationException if it cannot begin; nothing was changed
      * @throws IllegalArgumentException if the throttle is too low; nothing was changed
      */
     TopicReassignment start(Request request);
 
     /**
-     * Starts it as {@link #start(Request)} does, on a cluster that may use claims.
+     * Like {@link #start(Request)}, for a cluster that may use claims.
      *
-     * @param request what is wanted
-     * @param claims those of the caller, which this default ignores
+     * @param request the requested changes
+     * @param claims the caller's claims; the default implementation ignores them
      * @return the running reassignment
      */
     default TopicReassignment start(Request request, Claims claims) {

@@ -6,27 +6,24 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Replicas that are being copied or dropped, because topics were declared with another replication factor. The topics can be
- * used meanwhile. Thread-safe.
- */
+/** A running reassignment that brings topics to their declared replication factor. The topics remain usable while it runs. Thread-safe. */
 public interface TopicReassignment extends AutoCloseable {
     /**
-     * How far it is.
+     * The progress of a reassignment.
      *
-     * @param fraction from 0 to 1; 1 only when it has ended
-     * @param left how long it will still take at the present rate; empty while no rate is known
-     * @param describe the same for people, with the rate
+     * @param fraction the completed fraction, from 0 to 1; 1 only when the reassignment has ended
+     * @param left the estimated remaining time at the current rate; empty until a rate is known
+     * @param describe a human-readable summary, including the rate
      */
     record Progress(double fraction, Optional<Duration> left, String describe) {}
 
     /**
-     * How it ended.
+     * The result of a reassignment.
      *
      * @param isDone whether every partition has as many replicas as declared
-     * @param describe what was done and what was not, for people
-     * @param undone by topic, why its partitions do not have as many replicas as declared; the others have. Empty if all are done, or if it
-     *     is not known which ones are
+     * @param describe a human-readable summary of the completed and incomplete changes
+     * @param undone the reason for each topic that did not reach its declared replication factor; all other topics did. Empty if all
+     *     succeeded, or if it is unknown which did
      */
     record Result(boolean isDone, String describe, Map<String, String> undone) implements OperationResult {
         /** Copies the map. */
@@ -40,37 +37,37 @@ public interface TopicReassignment extends AutoCloseable {
         }
     }
 
-    /** {@return by topic, why it was refused when this began; the others continue without it} */
+    /** {@return the reason for each topic that was refused at the start; the other topics proceed} */
     default Map<String, String> refused() {
         return Map.of();
     }
 
-    /** {@return how far it is, as it was last seen} */
+    /** {@return the most recently observed progress} */
     Progress progress();
 
     /**
-     * Changes the throttle, or sets one.
+     * Sets or changes the replication throttle.
      *
-     * @param bytesPerSecond how much each broker may send, and how much receive
+     * @param bytesPerSecond the rate limit of each broker, in each direction
      * @throws IllegalArgumentException if that is too low; nothing was changed
      */
     void throttle(long bytesPerSecond);
 
-    /** Asks for the replicas of before. Returns at once; {@link #await} tells when they are back. */
+    /** Requests a rollback to the original replicas. Returns immediately; use {@link #await} to wait for completion. */
     void cancel();
 
     /**
-     * Waits for the end.
+     * Waits for the reassignment to end.
      *
-     * @param timeout for how long
-     * @return how it ended; empty if it has not ended yet, and continues
-     * @throws io.quorate.error.OperationInterruptedException if the calling thread is interrupted; it continues
+     * @param timeout the maximum time to wait
+     * @return the result; empty if the reassignment is still running
+     * @throws io.quorate.error.OperationInterruptedException if the calling thread is interrupted; the reassignment continues
      */
     Optional<Result> await(Duration timeout);
 
     /**
-     * Lets go of it: brokers finish the copies that have begun, and no more are started. To apply the same policies again finishes
-     * the rest. Does nothing after the end.
+     * Detaches from the reassignment: brokers finish the moves in progress, and no new ones are started. Applying the same policies again
+     * completes the rest. Does nothing if the reassignment has ended.
      */
     @Override
     void close();

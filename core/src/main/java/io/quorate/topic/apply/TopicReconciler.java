@@ -57,24 +57,23 @@ import org.slf4j.LoggerFactory;
  * is not changed, and the plan names both. Rules and patterns apply to the visible topics; the report names detected
  * hidden ones as "Not checked", without failing.
  *
- * <p>A new topic that declares neither gets three replicas and {@code min.insync.replicas=2}, or the cluster's defaults
- * if those are higher. With one or two brokers it gets one replica on each and the default min ISR; stopped brokers
- * count, except with ZooKeeper, and controllers do not. The defaults are learned from a {@code validateOnly} request
- * for one partition, which counts against a mutation quota; a min ISR that is set on brokers but not on separate
- * controllers needs {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read, the topic gets one replica
- * on each of up to three brokers, the default factor on more, and the default min ISR. A chosen value that the cluster
- * rejects is left to the cluster. The result names what was chosen, and it is not validated later.
+ * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
+ * cluster's defaults if those are higher. With one or two brokers it gets one replica on each and the default min ISR; stopped brokers
+ * count, except with ZooKeeper, and controllers do not. The defaults are learned from a {@code validateOnly} request for one partition,
+ * which counts against a mutation quota; a min ISR that is set on brokers but not on separate controllers needs {@code DESCRIBE_CONFIGS} on
+ * the cluster. If the defaults cannot be read, the topic gets one replica on each of up to three brokers, the default factor on more, and
+ * the default min ISR. A chosen value that the cluster rejects is left to the cluster. The result names what was chosen, and it is not
+ * validated later.
  *
  * <p>During a reassignment, the replication factor is that of the target, and no partitions are added. Without
  * {@code DESCRIBE} on the cluster, an extra replica that is out of sync is reported as not verified. A broker can still
  * describe a completed reassignment, so such a replica on a running broker is polled for up to 5 s before it counts as
  * drift.
  *
- * <p>An inherited config is judged on each broker, including synonyms such as {@code log.retention.hours}. A stopped
- * broker is assumed to have the defaults of the others, unless all replicas of a partition are on stopped brokers: then
- * the worst value counts. At start-up, and without {@code DESCRIBE_CONFIGS} on the cluster, the value is that of the
- * broker that describes the topic. The default behind a removed override counts as the worst unless all brokers of the
- * topic can be read.
+ * <p>An inherited config is evaluated on each broker, including synonyms such as {@code log.retention.hours}. A stopped broker is assumed
+ * to have the defaults of the others, unless all replicas of a partition are on stopped brokers: then the worst case is assumed. At
+ * start-up, and without {@code DESCRIBE_CONFIGS} on the cluster, the value is that of the broker that describes the topic. For the default
+ * that replaces a removed override, the worst case is assumed unless all brokers of the topic can be read.
  */
 public final class TopicReconciler {
     private final Admin admin;
@@ -164,12 +163,12 @@ public final class TopicReconciler {
      * Explains what {@link #plan(TopicReport, Mode, TopicConsent...)} plans, and says which steps brokers have not
      * validated.
      *
-     * <p>Brokers validate new topics and config changes, including their policy plug-ins. Kafka charges validated
-     * partitions to a mutation quota, so if there is one, or quotas cannot be read, one topic with one partition stands
-     * for all with the same factor and configs. For a principal that is read-only or throttled, or gets no answer,
-     * Apache Kafka's rules are applied locally. Added partitions are always checked locally, against the number of
-     * brokers and the KRaft controller's limit of 10,000 in one operation. A step that was not fully validated stays in
-     * the plan. {@code apply} does not validate first, because the write gets the same answer.
+     * <p>Brokers validate new topics and config changes, including their policy plug-ins. Kafka charges validated partitions to a mutation
+     * quota, so if there is one, or quotas cannot be read, one topic with one partition is validated on behalf of all with the same
+     * replication factor and configs. For a principal that is read-only or throttled, or gets no answer, Apache Kafka's rules are applied
+     * locally. Added partitions are always checked locally, against the number of brokers and the KRaft controller's limit of 10,000 in one
+     * operation. A step that was not fully validated stays in the plan. {@code apply} does not validate first, because the write gets the
+     * same answer.
      *
      * @param report what {@link #observe} returned
      * @param mode the allowed changes
@@ -229,9 +228,9 @@ public final class TopicReconciler {
     /**
      * Applies changes that were planned earlier. A step is refused if its topic has changed since planning.
      *
-     * <p>A step is also refused if another config or a broker default by which it was judged has changed, or if a topic
-     * that was to grow without consent to {@code DATA_LOSS} is compacted now. The last check needs the plan's own list
-     * of steps: a plan that you build from single steps does not get it.
+     * <p>A step is also refused if another config or a broker default that its risk depends on has changed, or if a topic that was to grow
+     * without consent to {@code DATA_LOSS} is compacted now. The last check needs the plan's own list of steps: a plan that you build from
+     * single steps does not get it.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan left no violation out
@@ -291,14 +290,14 @@ public final class TopicReconciler {
     }
 
     /**
-     * Checks the topics of an application that is starting, and changes what the mode allows. It reads only what is
-     * declared, so a producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To get
-     * past a frozen broker, the client needs a {@code request.timeout.ms} of about a sixth of it.
+     * Checks the topics of an application that is starting, and changes what the mode allows. It reads only what is declared, so a
+     * producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To get past a frozen broker, the client
+     * needs a {@code request.timeout.ms} of about a sixth of the timeout.
      *
-     * <p>On a busy machine that client may wait several times as long, unless
-     * {@code metadata.recovery.rebootstrap.trigger.ms} (clients of 4.0 or newer) is just under twice that value. A
-     * rebootstrap forgets the discovered brokers, so list several in {@code bootstrap.servers}. {@code Quorate.connect}
-     * sets both timeouts. Only rules, patterns, owned names and the search for a similar name list the cluster.
+     * <p>On a busy machine that client may wait several times as long, unless {@code metadata.recovery.rebootstrap.trigger.ms} (clients of
+     * 4.0 or newer) is just under twice that value. A rebootstrap forgets the discovered brokers, so list several in
+     * {@code bootstrap.servers}. {@code Quorate.connect} sets both timeouts. Only rules, patterns, owned names and the search for a similar
+     * name list all topics.
      *
      * <p>Rules without owned names read every topic, so that {@link StartUpResult#failingOn} can judge them all. If
      * other teams' topics do not matter, pass {@link TopicPolicies#forOwnTopics()}, here and to {@link #start}.
@@ -414,7 +413,7 @@ public final class TopicReconciler {
          * Sets how long to wait for changed topics to become usable. Default: 30 s, like a client's {@code
          * request.timeout.ms}.
          *
-         * @param timeout zero does not wait
+         * @param timeout the maximum time to wait; zero disables waiting
          * @return this builder
          */
         public Builder usableWithin(Duration timeout) {
@@ -426,7 +425,7 @@ public final class TopicReconciler {
          * Sets how long to wait for a reassignment in {@link Mode#REASSIGN}; it continues after the timeout. By default
          * {@code apply} does not wait, and start-up checks do not reassign.
          *
-         * @param timeout zero does not wait
+         * @param timeout the maximum time to wait; zero disables waiting
          * @return this builder
          */
         public Builder reassignWithin(Duration timeout) {
@@ -471,8 +470,8 @@ public final class TopicReconciler {
         }
 
         /**
-         * Lets a start-up check that cannot connect say why, with a {@link io.quorate.observe.ConnectionDiagnosis}. A silent port
-         * then adds about 4 s to its timeout. {@code Quorate.connect} sets this.
+         * Lets a start-up check that cannot connect report the cause, with a {@link io.quorate.observe.ConnectionDiagnosis}. An
+         * unresponsive port then adds about 4 s to its timeout. {@code Quorate.connect} sets this.
          *
          * @param clientSettings the settings that the {@code Admin} was created with
          * @return this builder

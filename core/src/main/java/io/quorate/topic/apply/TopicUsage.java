@@ -86,7 +86,7 @@ public final class TopicUsage {
          * Adds a topic that the application reads. Retry and dead-letter topics are recognised by suffixes such as {@code -retry-1000},
          * {@code -dlt} and {@code .DLT}.
          *
-         * @param topic its name
+         * @param topic the topic name
          * @return this builder
          */
         public Builder consumes(String topic) {
@@ -97,8 +97,8 @@ public final class TopicUsage {
         /**
          * Adds a retry or dead-letter topic with any name.
          *
-         * @param mainTopic where its records come from
-         * @param retryTopic its name
+         * @param mainTopic the topic that its records come from
+         * @param retryTopic the name of the retry or dead-letter topic
          * @return this builder
          */
         public Builder retries(String mainTopic, String retryTopic) {
@@ -122,7 +122,7 @@ public final class TopicUsage {
          * Adds a topic to which the framework is about to add partitions. The inspection names the visible Kafka Streams applications
          * that this may stop.
          *
-         * @param topic its name
+         * @param topic the topic name
          * @return this builder
          */
         public Builder addsPartitionsTo(String topic) {

@@ -10,8 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads everything that is declared about a cluster from YAML files, and writes it. They are the files of {@link TopicPolicyFile}, with
- * more sections:
+ * Reads and writes a cluster policy as YAML. The format is that of {@link TopicPolicyFile}, with additional sections:
  *
  * <pre>{@code
  * owns: [shop.*]                           # names for which this file answers, of topics, groups, users
@@ -27,16 +26,16 @@ import java.util.List;
  * users: [shop]                            # who logs in with SCRAM; passwords are not in here
  * }</pre>
  *
- * <p>Several files together are one declaration, for example one for each team: a name has one owner, and only the owner's file
- * says something about it.
+ * <p>Several files can form one declaration, for example one for each team: a name has one owner, and only the owner's file may configure
+ * it.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *
  * <p>These values can never match, and are refused unless the top-level key {@code verbatim} lists them:
  *
  * <ul>
- *   <li>a host that is not the text of an IP address as brokers print it: {@code localhost}, {@code 10.0.0.*},
- *       {@code ::1}; or {@code 0.0.0.0}, which is no wildcard
+ *   <li>a host that is not the text of an IP address as brokers print it: {@code localhost}, {@code 10.0.0.*}, {@code ::1}; or
+ *       {@code 0.0.0.0}, which is not a wildcard
  *   <li>a doubled or misspelled principal type, and a certificate subject with spaces after its commas
  *   <li>{@code a, b} in place of a list; {@code write: false}; a wildcard anywhere but at the end of a resource name; a
  *       glob in {@code matching}, which is a regular expression
@@ -53,12 +52,11 @@ public final class ClusterPolicyFile {
     private ClusterPolicyFile() {}
 
     /**
-     * Reads one file or several.
+     * Reads and merges one or more policy files.
      *
-     * @param files in UTF-8 or UTF-16
-     * @return what they declare together
-     * @throws TopicPolicyFileException if one cannot be read or declares what cannot be, or two are about the same; lists every
-     *     problem with its line
+     * @param files the files, in UTF-8 or UTF-16
+     * @return the merged policy
+     * @throws TopicPolicyFileException if a file is unreadable or invalid, or two files overlap; lists every problem with its line
      * @throws IllegalArgumentException if there is no file
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
@@ -68,12 +66,12 @@ public final class ClusterPolicyFile {
     }
 
     /**
-     * Reads a text.
+     * Parses a YAML string.
      *
-     * @param text YAML
-     * @param name what to call it in messages
-     * @return what it declares
-     * @throws TopicPolicyFileException if it declares what cannot be; lists every problem with its line
+     * @param text the YAML text
+     * @param name the source name to use in error messages
+     * @return the policy
+     * @throws TopicPolicyFileException if it is invalid; lists every problem with its line
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static ClusterPolicy parse(String text, String name) {
@@ -81,9 +79,9 @@ public final class ClusterPolicyFile {
     }
 
     /**
-     * Writes a declaration as the text that {@link #parse} reads, so that the same comes back.
+     * Formats a policy as YAML that {@link #parse} reads back as an equal policy.
      *
-     * @param policy what to write
+     * @param policy the policy to write
      * @return YAML
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
@@ -93,10 +91,10 @@ public final class ClusterPolicyFile {
     }
 
     /**
-     * Writes a declaration to a file, which is replaced if it is there.
+     * Writes a declaration to a file, which is replaced if it exists.
      *
-     * @param policy what to write
-     * @param file where to, in UTF-8
+     * @param policy the policy to write
+     * @param file the destination, written in UTF-8
      * @throws UncheckedIOException if it cannot be written
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */

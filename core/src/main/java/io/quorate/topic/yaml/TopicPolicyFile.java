@@ -37,29 +37,28 @@ import java.util.List;
  *       segment.bytes: 100 MB
  * }</pre>
  *
- * <p>{@code topics} may also be a mapping: {@code orders: {partitions: 12}}. Its keys are the names, unless there is a {@code
- * name} or {@code matching} beside the rest. A file may have several documents, anchors and merge keys; keys that begin with {@code x-} are
- * for these. A JSON Schema for editors is in the jar, {@code io/quorate/topic/yaml/topics.schema.json}.
+ * <p>{@code topics} may also be a mapping: {@code orders: {partitions: 12}}. Its keys are the names, unless there is a {@code name} or
+ * {@code matching} key in the entry. A file may have several documents, anchors and merge keys; keys that begin with {@code x-} can hold
+ * anchors. A JSON Schema for editors is in the jar, {@code io/quorate/topic/yaml/topics.schema.json}.
  *
  * <p>Existing declarations are read too: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics --create} commands in a
- * shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that needs a shell is a problem.
+ * shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that needs a shell is reported as an error.
  *
- * <p>The file may also say who may use the topics. That is checked here, and {@link ClusterPolicyFile} returns it.
+ * <p>The file may also declare access to the topics. This class validates those sections, and {@link ClusterPolicyFile} returns them.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *
- * <p>Of a {@code KafkaTopic}, as a document or in a {@code List}, {@code spec.topicName} or else {@code metadata.name},
- * {@code partitions}, {@code replicas} and {@code config} are read. Other kinds are skipped, {@code KafkaUser} among
- * them, and so are Kafka's internal topics. Values are read as {@code kubectl} sends them: Helm's {@code 8.64e+07} is
- * 86400000 unless it is in quotes. Topics of two clusters in one file, one of these keys outside {@code spec}, and a resource that Strimzi does
- * not apply ({@code strimzi.io/managed: "false"}, {@code strimzi.io/pause-reconciliation: "true"}) are refused. In
- * resources and scripts, an omitted replication factor is left to the cluster, and a topic without a partition count is
- * compared but not created.
+ * <p>From a {@code KafkaTopic}, as a document or in a {@code List}, {@code spec.topicName} or else {@code metadata.name},
+ * {@code partitions}, {@code replicas} and {@code config} are read. Other kinds are skipped, {@code KafkaUser} among them, and so are
+ * Kafka's internal topics. Values are read as {@code kubectl} sends them: Helm's {@code 8.64e+07} is 86400000 unless it is in quotes.
+ * Topics of two clusters in one file, one of these keys outside {@code spec}, and a resource that Strimzi does not apply
+ * ({@code strimzi.io/managed: "false"}, {@code strimzi.io/pause-reconciliation: "true"}) are refused. In resources and scripts, an omitted
+ * replication factor is left to the cluster, and a topic without a partition count is compared but not created.
  *
- * <p>A shell script or Windows batch file is read as text, up to 2 MiB, also behind {@code docker exec}, {@code sh -c} or {@code ssh}. Files that
- * it calls are not followed, and all its commands count for one cluster. Variables are allowed in the tool's directory
- * and in the values of {@code --bootstrap-server}, {@code --command-config} and {@code --zookeeper}. A script is
- * refused if it has:
+ * <p>A shell script or Windows batch file is read as text, up to 2 MiB, including commands wrapped in {@code docker exec}, {@code sh -c} or
+ * {@code ssh}. Files that it calls are not followed, and all its commands are assumed to target one cluster. Variables are allowed in the
+ * tool's directory and in the values of {@code --bootstrap-server}, {@code --command-config} and {@code --zookeeper}. A script is refused
+ * if it has:
  *
  * <ul>
  *   <li>a variable or substitution in a topic's name or settings, in place of options, or in place of the command;
@@ -90,9 +89,9 @@ public final class TopicPolicyFile {
     /**
      * Reads a file.
      *
-     * @param file in UTF-8 or UTF-16
+     * @param file the file, in UTF-8 or UTF-16
      * @return the policies
-     * @throws TopicPolicyFileException if it cannot be read or declares what cannot be; lists every problem with its line
+     * @throws TopicPolicyFileException if it cannot be read or is invalid; lists every problem with its line
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static TopicPolicies read(Path file) {
@@ -114,12 +113,12 @@ public final class TopicPolicyFile {
     }
 
     /**
-     * Reads a text.
+     * Parses a YAML string.
      *
-     * @param text YAML
-     * @param name what to call it in messages
+     * @param text the YAML text
+     * @param name the source name to use in error messages
      * @return the policies
-     * @throws TopicPolicyFileException if it declares what cannot be; lists every problem with its line
+     * @throws TopicPolicyFileException if it is invalid; lists every problem with its line
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static TopicPolicies parse(String text, String name) {
@@ -133,9 +132,9 @@ public final class TopicPolicyFile {
     }
 
     /**
-     * Writes policies as the text that {@link #parse} reads, so that the same policies come back.
+     * Formats policies as YAML that {@link #parse} reads back as equal policies.
      *
-     * @param policies what to write
+     * @param policies the policies to write
      * @return YAML
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
@@ -145,10 +144,10 @@ public final class TopicPolicyFile {
     }
 
     /**
-     * Writes policies to a file, which is replaced if it is there.
+     * Writes policies to a file, which is replaced if it exists.
      *
-     * @param policies what to write
-     * @param file where to, in UTF-8
+     * @param policies the policies to write
+     * @param file the destination, written in UTF-8
      * @throws UncheckedIOException if it cannot be written
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */

@@ -18,11 +18,7 @@ public final class TopicPolicyFileException extends KafkaOperationException {
         this.problems = new ArrayList<>(problems);
     }
 
-    /**
-     * Returns the problems.
-     *
-     * @return each with file and line number
-     */
+    /** {@return the problems, each with its file and line number} */
     public List<String> problems() {
         return List.copyOf(problems);
     }

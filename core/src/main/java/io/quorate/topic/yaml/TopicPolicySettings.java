@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Reads policies from the settings that a framework has gathered for an application. Words, values and errors are those of
- * {@link TopicPolicyFile}; no YAML library is needed.
+ * Reads policies from application settings supplied by a framework. Keys, values and errors are the same as in {@link TopicPolicyFile}; no
+ * YAML library is needed.
  *
  * <pre>{@code
  * TopicPolicies policies = TopicPolicySettings.read(
@@ -22,11 +22,11 @@ public final class TopicPolicySettings {
     /**
      * Reads settings.
      *
-     * @param settings {@code topics}, {@code rules}, {@code owns} and {@code clusterId}; each value is a map, a collection or something whose
-     *     text counts
-     * @param places gives the name of a setting as the user knows it, by the keys that lead to it; messages begin with it
+     * @param settings {@code topics}, {@code rules}, {@code owns} and {@code clusterId}; each value is a map, a collection or a scalar that
+     *     is read as its string form
+     * @param places maps a key path to the user-facing name of the setting, which prefixes error messages
      * @return the policies
-     * @throws TopicPolicyFileException if they declare what cannot be; lists every problem with its place
+     * @throws TopicPolicyFileException if the settings are invalid; lists every problem with the name of its setting
      */
     public static TopicPolicies read(Map<String, ?> settings, Function<List<String>, String> places) {
         return PolicyReader.read("the settings", List.of(new SettingValue(settings, List.of(), places)));
