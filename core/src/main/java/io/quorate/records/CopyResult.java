@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/** How far a copy came. Immutable. */
+/** The result of copying records, including the offsets to resume from. Immutable. */
 public final class CopyResult implements OperationResult {
     private final String topic;
     private final ReadResult<?, ?> read;
@@ -47,21 +47,21 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
-     * Returns where to go on with {@link RecordQuery#fromOffsets}. After a failed write, that may repeat records that were in flight.
-     * A partition that did not answer at the start is missing, unless the query has a start offset for it.
+     * Returns the offsets to resume from with {@link RecordQuery#fromOffsets}. After a failed write, that may repeat records that were in
+     * flight. A partition that did not respond at the start is missing, unless the query has a start offset for it.
      *
-     * @return by partition of the source, the first offset that was neither copied nor left out by the query or as a gap
+     * @return by source partition, the first offset that was not copied, filtered out by the query, or skipped as a gap
      */
     public SortedMap<Integer, Long> nextOffsets() {
         return read.nextOffsets();
     }
 
-    /** {@return by partition of the source, how many offsets lay behind an open transaction and were not copied} */
+    /** {@return the number of offsets that were not copied because an open transaction blocked them, by source partition} */
     public SortedMap<Integer, Long> heldBack() {
         return read.heldBack();
     }
 
-    /** {@return what could not be read, the first records that could not be written, and keys that may have an old value} */
+    /** {@return the read failures, the first write failures, and the keys that may have a stale value in the target} */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();
     }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * What a read found, and what it could not read. Immutable, except for the records themselves.
+ * The result of reading records, including anything that could not be read. Immutable, except for the records themselves.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -57,18 +57,20 @@ public final class ReadResult<K, V> implements OperationResult {
         return unreadable;
     }
 
-    /** {@return by partition, where to go on with {@link RecordQuery#fromOffsets}; without partitions that did not
-     * answer, unless the query has a start offset for them} */
+    /**
+     * {@return the offsets to resume from with {@link RecordQuery#fromOffsets}, by partition; unresponsive partitions are omitted unless
+     * the query has a start offset for them}
+     */
     public SortedMap<Integer, Long> nextOffsets() {
         return nextOffsets;
     }
 
-    /** {@return by partition, how many offsets of the range lay behind an open transaction and were not read; this is no gap} */
+    /** {@return the number of offsets in the range that an open transaction blocked, by partition; these do not count as gaps} */
     public SortedMap<Integer, Long> heldBack() {
         return heldBack;
     }
 
-    /** {@return what could not be read, and why; the first thousand} */
+    /** {@return what could not be read, and why; limited to the first 1,000 gaps} */
     public List<Gap> gaps() {
         return gaps;
     }

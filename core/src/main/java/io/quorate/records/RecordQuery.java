@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which records of a topic to read, and how. Without further settings: all committed records of all partitions.
+ * Selects the records to read from a topic, and how to deserialize them. The default is all committed records of all partitions.
  *
  * <pre>{@code
  * RecordQuery.text("orders").from(Instant.parse("2026-03-01T08:00:00Z")).filter(order -> "4711".equals(order.key()))
@@ -39,9 +39,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Returns a query for keys and values as they are stored.
+     * Returns a query for keys and values as raw bytes.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return the query
      */
     public static RecordQuery<byte[], byte[]> bytes(String topic) {
@@ -51,7 +51,7 @@ public final class RecordQuery<K, V> {
     /**
      * Returns a query for keys and values as UTF-8 text.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @return the query
      */
     public static RecordQuery<String, String> text(String topic) {
@@ -63,9 +63,9 @@ public final class RecordQuery<K, V> {
      *
      * @param <K> the type of keys
      * @param <V> the type of values
-     * @param topic its name
-     * @param keys reads keys
-     * @param values reads values
+     * @param topic the topic name
+     * @param keys the key deserializer
+     * @param values the value deserializer
      * @return the query
      */
     public static <K, V> RecordQuery<K, V> of(String topic, Deserializer<K> keys, Deserializer<V> values) {
@@ -74,9 +74,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Reads only some partitions. One that does not exist is an error.
+     * Reads only the given partitions. A partition that does not exist is an error.
      *
-     * @param partitions their numbers; an empty set selects nothing
+     * @param partitions the partition numbers; an empty set selects nothing
      * @return the new query
      */
     public RecordQuery<K, V> partitions(Set<Integer> partitions) {
@@ -166,8 +166,8 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Selects records with this timestamp or a later one. A record without a timestamp that the read meets is a gap. The read starts
-     * where the broker's search by time points, which can pass over such records if they lie among older ones.
+     * Selects records with this timestamp or a later one. A record without a timestamp is reported as a gap. The read starts at the offset
+     * from the broker's timestamp lookup, which can skip such records if they are among older ones.
      *
      * @param time the earliest timestamp
      * @return the new query
@@ -189,9 +189,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Selects only records that pass a test, and those of earlier calls. Tombstones are tested too: their value is null.
+     * Selects only records that match this predicate and all earlier filters. Tombstones are tested too: their value is null.
      *
-     * @param test runs on the calling thread
+     * @param test the predicate, which runs on the calling thread
      * @return the new query
      */
     public RecordQuery<K, V> filter(Predicate<? super ConsumerRecord<K, V>> test) {
@@ -201,7 +201,7 @@ public final class RecordQuery<K, V> {
     /**
      * Ends the read after a number of selected records, taken in the order of their arrival.
      *
-     * @param records zero or more
+     * @param records the maximum number of records; zero or more
      * @return the new query
      */
     public RecordQuery<K, V> limit(long records) {
@@ -210,10 +210,10 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Gives up, with a gap, after reading this many bytes of keys and values, selected or not. If not set, 1 GiB for {@link
-     * Records#last}, and no limit otherwise.
+     * Stops and reports a gap after reading this many bytes of keys and values, selected or not. If not set, 1 GiB for
+     * {@link Records#last}, and no limit otherwise.
      *
-     * @param bytes more than zero
+     * @param bytes the limit in bytes; must be positive
      * @return the new query
      */
     public RecordQuery<K, V> scanLimit(long bytes) {
@@ -227,9 +227,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Hands records that the deserializers cannot read to you, and goes on. If not set, such a record is a gap.
+     * Passes records that cannot be deserialized to a handler, and continues. By default, such a record is reported as a gap.
      *
-     * @param handler gets the record as it is stored, and what the deserializer threw
+     * @param handler receives the raw record and the deserializer's exception
      * @return the new query
      */
     public RecordQuery<K, V> onUnreadable(BiConsumer<ConsumerRecord<byte[], byte[]>, RuntimeException> handler) {
@@ -238,7 +238,7 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Reads what can be read, and lists the rest in {@link ReadResult#gaps()}. If not set, a read stops at its first gap and throws.
+     * Continues past failures, and reports them in {@link ReadResult#gaps()}. If not set, a read stops at its first gap and throws.
      *
      * @return the new query
      */

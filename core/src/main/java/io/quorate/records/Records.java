@@ -34,22 +34,21 @@ import org.jspecify.annotations.Nullable;
  * records.copy(RecordQuery.bytes("orders.DLT"), "orders").requireSuccess();
  * }</pre>
  *
- * <p>Nothing here joins a group, commits an offset or creates a topic. Reading needs READ on the topic, and writing WRITE.
+ * <p>No method joins a group, commits an offset or creates a topic. Reading needs READ on the topic, and writing needs WRITE.
  *
- * <p>A read covers the records that are there when it starts. It is complete, or throws an {@link OperationFailedException} that holds the
+ * <p>A read covers the records that exist when it starts. It is complete, or throws an {@link OperationFailedException} that holds the
  * {@link ReadResult} so far; see {@link RecordQuery#allowPartial()}. It gives up on a partition that is offline at the start, or makes no
  * progress for three call timeouts. A query that does not fit the topic's partitions is an {@code IllegalArgumentException}. A write
  * returns its failures, so check its result. An interrupt ends any call with an {@link OperationInterruptedException}.
  *
  * <p>Thread-safe. Each call opens its own consumer or producer and closes it, so send many records in one call.
  *
- * <p>The gaps of a read are {@code VANISHED} for a missing or recreated topic and for records that retention or
- * truncation removed, {@code UNREACHABLE} for an offline or stalled partition, {@code DENIED} for a missing ACL,
- * {@code FAILED} for a start beyond the end or an unreadable record, and {@code NOT_ASKED} at the scan limit. A corrupt
- * batch is a {@code FAILED} gap with its offsets. If a new leader cannot tell its log end, the read ends where a
- * consumer's would, and {@link ReadResult#describe()} says so. Reads
- * fetch 4 MB from each broker at a time, unless {@code fetch.max.bytes} is set. {@code follow} notices new partitions
- * within 5 s. The message of an interrupted copy has the offsets at which to continue.
+ * <p>The gaps of a read are {@code VANISHED} for a missing or recreated topic and for records that retention or truncation removed,
+ * {@code UNREACHABLE} for an offline or stalled partition, {@code DENIED} for a missing ACL, {@code FAILED} for a start beyond the end or
+ * an unreadable record, and {@code NOT_ASKED} at the scan limit. A corrupt batch is a {@code FAILED} gap with its offsets. If a new leader
+ * cannot report its log end offset, the read ends where a consumer's would, and {@link ReadResult#describe()} says so. Reads fetch 4 MB
+ * from each broker at a time, unless {@code fetch.max.bytes} is set. {@code follow} notices new partitions within 5 s. The message of an
+ * interrupted copy has the offsets at which to continue.
  *
  * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Without {@code DESCRIBE_CONFIGS}, a
  * missing key for a compacted topic is noticed only by the broker, which rejects the whole batch. With
@@ -86,8 +85,8 @@ public final class Records {
      *
      * @param <K> the type of keys
      * @param <V> the type of values
-     * @param query which records
-     * @param count how many at most, of all partitions together
+     * @param query selects the records
+     * @param count the maximum number of records, across all partitions
      * @return the result, with the records
      * @throws OperationFailedException if the result is incomplete
      */
@@ -98,13 +97,14 @@ public final class Records {
 
     /**
      * Reads the last records that a query selects: the last of each partition by offset, merged by timestamp. Searches backwards, so the
-     * size of the topic does not matter, unless a filter selects few records. A record counts as no older than those just before it in
-     * its partition, so a late one hides nothing. Holds only the result and one fetch in memory.
+     * size of the topic does not matter, unless a filter selects few records. For merging, a record is treated as no older than its
+     * immediate predecessors in the partition, so an out-of-order timestamp does not hide newer records. Holds only the result and one
+     * fetch in memory.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
-     * @param query which records
-     * @param count how many at most, of all partitions together
+     * @param query selects the records
+     * @param count the maximum number of records, across all partitions
      * @return the result, with the records, oldest first
      * @throws OperationFailedException if the result is incomplete
      */
@@ -118,8 +118,8 @@ public final class Records {
      *
      * @param <K> the type of keys
      * @param <V> the type of values
-     * @param query which records
-     * @param action runs on the calling thread; what it throws ends the read and is passed on
+     * @param query selects the records
+     * @param action runs on the calling thread; an exception from it ends the read and is propagated
      * @return the result, without the records
      * @throws OperationFailedException if the result is incomplete
      */
@@ -132,15 +132,16 @@ public final class Records {
     }
 
     /**
-     * Streams records as they arrive, also in partitions that are added meanwhile. Starts at the end, unless the query has a start.
-     * Returns when told to stop, at the query's limit or end offsets, or when the {@code Quorate} is closed. With {@link
-     * RecordQuery#allowPartial()}, an offline partition is a gap until it is back, and is then read on from where it was.
+     * Streams records as they arrive, including from partitions that are added meanwhile. Starts at the end, unless the query has a start.
+     * Returns when {@code stop} is true, at the query's limit or end offsets, or when the {@code Quorate} is closed. With
+     * {@link RecordQuery#allowPartial()}, an offline partition is a gap until it is back, and reading then resumes at the previous
+     * position.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
-     * @param query which records
-     * @param action runs on the calling thread; what it throws ends the read and is passed on
-     * @param stop asked before each poll, so several times a second while the cluster answers
+     * @param query selects the records
+     * @param action runs on the calling thread; an exception from it ends the read and is propagated
+     * @param stop the stop condition; checked before each poll, so several times a second while the cluster responds
      * @return the result, without the records
      * @throws OperationFailedException if records were missed, or a partition stays offline
      * @throws IllegalArgumentException if the query has an end time but no end offsets
@@ -159,7 +160,7 @@ public final class Records {
     /**
      * Sends one record of UTF-8 text.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param key the key, or null
      * @param value the value, or null for a tombstone
      * @return the result, with one delivery
@@ -169,11 +170,11 @@ public final class Records {
     }
 
     /**
-     * Sends records with {@code acks=all}, in order within each partition, and waits for the outcome of each. This is no transaction.
-     * Sends nothing if a topic or partition does not exist, a topic is one of Kafka's internal topics, or a record for a
+     * Sends records with {@code acks=all}, in order within each partition, and waits for the outcome of each. The send is not
+     * transactional. Sends nothing if a topic or partition does not exist, a topic is one of Kafka's internal topics, or a record for a
      * topic that is known to be compacted has no key.
      *
-     * @param records with their topics, and optionally partitions, timestamps and headers
+     * @param records the records, with their topics, and optionally partitions, timestamps and headers
      * @return the result, with a delivery for each record
      */
     public SendResult send(List<ProducerRecord<byte[], byte[]>> records) {
@@ -182,14 +183,14 @@ public final class Records {
     }
 
     /**
-     * Serializes all records, then sends them as {@link #send(List)} does. If a serializer throws, that is passed on and nothing is
-     * sent. A null key or value stays null.
+     * Serializes all records, then sends them as {@link #send(List)} does. If a serializer throws, the exception is propagated and nothing
+     * is sent. A null key or value stays null.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
-     * @param records with their topics, and optionally partitions, timestamps and headers
-     * @param keys writes keys; you configure and close it
-     * @param values writes values; you configure and close it
+     * @param records the records, with their topics, and optionally partitions, timestamps and headers
+     * @param keys the key serializer; you configure and close it
+     * @param values the value serializer; you configure and close it
      * @return the result, with a delivery for each record
      */
     public <K, V> SendResult send(List<ProducerRecord<K, V>> records, Serializer<K> keys, Serializer<V> values) {
@@ -205,25 +206,24 @@ public final class Records {
     }
 
     /**
-     * Copies the records that a query selects, with the bytes of their keys, values and headers. They get new timestamps, so that
-     * retention does not delete them at once, and are partitioned by key. The end of the source is fixed first, so the target may be
-     * the source. Stops at the first record that cannot be written. The source is not changed: a second call copies them again.
+     * Copies the records that a query selects, with the bytes of their keys, values and headers. They get new timestamps, so that retention
+     * does not delete them at once, and are partitioned by key. The source's end offsets are captured first, so the target may be the
+     * source. Stops at the first record that cannot be written. The source is not changed: a second call copies them again.
      *
      * <p>Compresses with gzip, except on Event Hubs or if the client settings have a {@code compression.type}; zstd and lz4 are faster.
      * Unless they have a {@code batch.size}, batches are as large as the target and the heap allow, up to 512 KB, or 16 KB without
      * {@code DESCRIBE_CONFIGS} on the target. Records without a key change their partition once for each batch.
      *
-     * <p>In a compacted target, each key ends with its newest record in the source, which may be a tombstone, and
-     * replaces what the target had. A record is left out if another partition has its key with a later timestamp. So
-     * that a copy can be made in parts, this includes records before the start offsets and in partitions that are not
-     * selected: they are read and filtered, but not copied. The copy goes on but is no success if the newest record
-     * is unknown: timestamps are equal or missing, those records cannot be read, or keys that are not in their default
-     * partition exceed an eighth of the heap (about 130 bytes a key). Without {@code DESCRIBE_CONFIGS} on the target,
-     * it is treated as not compacted. The copy can then be a success, and {@link CopyResult#describe()} has a note.
+     * <p>In a compacted target, each key ends with its newest record in the source, which may be a tombstone, and replaces what the target
+     * had. A record is left out if another partition has its key with a later timestamp. So that a copy can be made in parts, this includes
+     * records before the start offsets and in partitions that are not selected: they are read and filtered, but not copied. The copy
+     * continues but is not a success if the newest record is unknown: timestamps are equal or missing, those records cannot be read, or
+     * keys that are not in their default partition exceed an eighth of the heap (about 130 bytes a key). Without {@code DESCRIBE_CONFIGS}
+     * on the target, it is treated as not compacted. The copy can then be a success, and {@link CopyResult#describe()} has a note.
      *
-     * @param query which records
+     * @param query selects the records
      * @param topic the target, which must exist and not be internal
-     * @return how far the copy came
+     * @return the result, with the number of records copied and the offsets to resume from
      */
     public CopyResult copy(RecordQuery<?, ?> query, String topic) {
         requireNonNull(topic, "topic");
@@ -235,14 +235,14 @@ public final class Records {
     }
 
     /**
-     * Copies as {@link #copy(RecordQuery, String)} does, but you make each new record: to keep its timestamp or partition, change its
-     * headers, or choose its topic. A target is checked when its first record comes. For a compacted target, the new
-     * keys and the source's timestamps are compared, and a copy of part of a topic also maps the records that it only
-     * compares, so the mapping and filters should have no side effects.
+     * Copies as {@link #copy(RecordQuery, String)} does, but your function builds each new record: to keep its timestamp or partition,
+     * change its headers, or choose its topic. A target is checked when its first record arrives. For a compacted target, the new keys and
+     * the source's timestamps are compared, and a copy of part of a topic also maps the records that it only compares, so the mapping and
+     * filters should have no side effects.
      *
-     * @param query which records
-     * @param mapping gets a record as it is stored; what it throws ends the copy, and is a gap of the result
-     * @return how far the copy came
+     * @param query selects the records
+     * @param mapping receives each raw record; an exception from it ends the copy, and is reported as a gap in the result
+     * @return the result, with the number of records copied and the offsets to resume from
      */
     public CopyResult copy(
             RecordQuery<?, ?> query, Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {

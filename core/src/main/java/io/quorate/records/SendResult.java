@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** What became of each record that was to be sent. Immutable. */
+/** The result of sending records, with the outcome of each. Immutable. */
 public final class SendResult implements OperationResult {
     private final List<Delivery> deliveries;
 
@@ -19,7 +19,7 @@ public final class SendResult implements OperationResult {
         this.deliveries = List.copyOf(deliveries);
     }
 
-    /** What became of one record: it was written, it was not, or the outcome is unknown. Immutable. */
+    /** The outcome of sending one record: written, not written, or unknown. Immutable. */
     public static final class Delivery {
         private final @Nullable RecordMetadata metadata;
         private final @Nullable Gap failure;
@@ -71,7 +71,7 @@ public final class SendResult implements OperationResult {
         }
     }
 
-    /** {@return one for each record, in the order in which they were given} */
+    /** {@return one delivery for each record, in input order} */
     public List<Delivery> deliveries() {
         return deliveries;
     }
