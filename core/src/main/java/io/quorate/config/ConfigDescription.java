@@ -25,7 +25,7 @@ public final class ConfigDescription {
                 .toList();
     }
 
-    /** {@return whose configs they are} */
+    /** {@return the resource that the configs belong to} */
     public ConfigResource resource() {
         return resource;
     }
@@ -35,7 +35,7 @@ public final class ConfigDescription {
         return entries;
     }
 
-    /** {@return the same with only the configs that are set on the resource itself} */
+    /** {@return a copy with only the configs that are set on the resource itself} */
     public ConfigDescription overrides() {
         return new ConfigDescription(
                 resource,
@@ -45,9 +45,9 @@ public final class ConfigDescription {
     }
 
     /**
-     * Finds a value.
+     * Returns the value of a config.
      *
-     * @param key as Kafka spells it
+     * @param key the Kafka config name
      * @return the value; empty if there is none, or it is sensitive
      */
     public Optional<String> value(String key) {

@@ -85,7 +85,7 @@ public final class ConfigPlan implements Plan {
             return subject;
         }
 
-        /** {@return the config, as the subject calls it: a broker's {@code log.retention.ms} is a topic's {@code retention.ms}} */
+        /** {@return the config name on the subject: a broker's {@code log.retention.ms} is a topic's {@code retention.ms}} */
         public String key() {
             return key;
         }
@@ -128,12 +128,12 @@ public final class ConfigPlan implements Plan {
         }
     }
 
-    /** {@return the cluster that it was planned for} */
+    /** {@return the id of the cluster that the plan is for} */
     public String clusterId() {
         return basis.clusterId();
     }
 
-    /** {@return what is changed} */
+    /** {@return the resource to change} */
     public ConfigResource resource() {
         return basis.change().resource();
     }
@@ -150,12 +150,12 @@ public final class ConfigPlan implements Plan {
         return Collections.unmodifiableSet(all);
     }
 
-    /** {@return why the plan cannot be applied, whatever the consent; empty if it can} */
+    /** {@return why the plan cannot be applied, even with consent; empty if it can} */
     public List<String> refusals() {
         return refusals;
     }
 
-    /** {@return what else to know before applying it, for example that there is no way back} */
+    /** {@return notes to review before applying the plan, for example that a change is irreversible} */
     public List<String> notes() {
         return notes;
     }
@@ -169,7 +169,7 @@ public final class ConfigPlan implements Plan {
                 basis, effects, Stream.concat(more.stream(), refusals.stream()).toList(), notes);
     }
 
-    /** {@return the plan for people; subjects with the same effect share a line, which names up to ten} */
+    /** {@return a human-readable plan; subjects with the same effect share a line, which names up to ten of them} */
     @Override
     public String describe() {
         String subject = Resources.subject(resource());

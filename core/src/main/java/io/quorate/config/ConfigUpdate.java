@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/** What to set on one resource and what to remove from it. Immutable: each method returns a new change. Its text shows no value. */
+/** The configs to set on and remove from one resource. Immutable: each method returns a new update. {@code toString()} omits values. */
 public final class ConfigUpdate {
     private final ConfigResource resource;
     private final Map<String, Optional<String>> edits;
@@ -31,10 +31,10 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns a change that changes nothing yet.
+     * Returns an empty update for a resource.
      *
      * @param resource for example {@link Configs#cluster()}
-     * @return the change
+     * @return the update
      * @throws IllegalArgumentException if the resource has no valid name
      */
     public static ConfigUpdate of(ConfigResource resource) {
@@ -44,10 +44,10 @@ public final class ConfigUpdate {
     /**
      * Sets a config, or the level of a logger.
      *
-     * @param key as Kafka spells it
-     * @param value the value; a list has commas and no brackets
-     * @return the larger change
-     * @throws IllegalArgumentException if the key is blank, or the change has it already
+     * @param key the Kafka config name
+     * @param value the value; lists are comma-separated, without brackets
+     * @return a new update that includes this change
+     * @throws IllegalArgumentException if the key is blank, or is already part of this update
      */
     public ConfigUpdate set(String key, String value) {
         return with(key, Optional.of(value));
@@ -59,8 +59,8 @@ public final class ConfigUpdate {
      *
      * @param key the key
      * @param value the value
-     * @return the larger change
-     * @throws IllegalArgumentException if the key is blank, or the change has it already
+     * @return a new update that includes this change
+     * @throws IllegalArgumentException if the key is blank, or is already part of this update
      */
     public ConfigUpdate setUnchecked(String key, String value) {
         Set<String> more = new HashSet<>(unchecked);
@@ -69,17 +69,17 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Removes a config, so that the next weaker source applies.
+     * Removes a config, so that the source with the next lower precedence applies.
      *
-     * @param key as Kafka spells it
-     * @return the larger change
-     * @throws IllegalArgumentException if the key is blank, or the change has it already
+     * @param key the Kafka config name
+     * @return a new update that includes this change
+     * @throws IllegalArgumentException if the key is blank, or is already part of this update
      */
     public ConfigUpdate remove(String key) {
         return with(key, Optional.empty());
     }
 
-    /** {@return the same change of the cluster's defaults, which is not refused if it has no effect on brokers with a value of their own} */
+    /** {@return a copy of this update to cluster-wide defaults that is accepted even if per-broker overrides mask it} */
     public ConfigUpdate keepBrokerOverrides() {
         return new ConfigUpdate(resource, edits, unchecked, true);
     }
@@ -99,7 +99,7 @@ public final class ConfigUpdate {
         return new ConfigUpdate(resource, more, unchecked, keepsOverrides);
     }
 
-    /** {@return what is changed} */
+    /** {@return the resource to change} */
     public ConfigResource resource() {
         return resource;
     }

@@ -30,23 +30,23 @@ import org.apache.kafka.common.config.ConfigResource;
  * configs.apply(plan, Risk.DATA_LOSS).requireSuccess();
  * }</pre>
  *
- * <p>Reading needs {@code DESCRIBE_CONFIGS} and changing {@code ALTER_CONFIGS}: on the topic or group, otherwise on the cluster. Changes
- * need Kafka 2.3, loggers 2.4, client metrics 3.7, and groups 4.0 on both sides. Every method that calls the cluster throws {@link
- * io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read that needs the list of brokers throws
+ * <p>Reading needs {@code DESCRIBE_CONFIGS} and changes need {@code ALTER_CONFIGS}: on the topic or group, otherwise on the cluster.
+ * Changes need Kafka 2.3, loggers 2.4, client metrics 3.7, and groups 4.0 on both brokers and client. Every method that calls the cluster
+ * throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read that needs the list of brokers throws
  * {@link io.quorate.observe.ClusterObservationException} if none responds. Thread-safe.
  *
- * <p>Brokers report a topic's {@code retention.ms} as {@code DEFAULT_CONFIG} even if it follows
- * {@code log.retention.hours} in their file. Loggers need a broker that uses Log4j. It does not report whether a logger
- * inherits its level, so an undo sets the old level on the logger itself; removing the key makes it inherit again.
+ * <p>Brokers report a topic's {@code retention.ms} as {@code DEFAULT_CONFIG} even if it follows {@code log.retention.hours} in their
+ * properties file. Loggers need a broker that uses Log4j. It does not report whether a logger inherits its level, so an undo sets the old
+ * level on the logger itself; removing the key makes it inherit again.
  *
  * <p>A cluster default can be changed while a broker is down; it is confirmed by every broker that responded before. A
  * default that could lose the state of an internal topic is refused even if that topic's configs are unreadable. A
  * topic that cannot be described at all is not recognized as internal: only the consent to {@code DATA_LOSS} protects
  * it. After a timeout that a new read cannot resolve, the result says "Outcome unknown".
  *
- * <p>On Kafka 2.6 to 3.8, a change of a log default also pins {@code log.retention.ms} and {@code log.roll.ms} where a broker's
- * file has them in hours or minutes, because the broker may otherwise fall back to seven days (KAFKA-17584). The plan has a note on it.
- * The pins of single brokers are written first, and stay if the change then fails or is undone.
+ * <p>On Kafka 2.6 to 3.8, a change of a log default also pins {@code log.retention.ms} and {@code log.roll.ms} where a broker's file has
+ * them in hours or minutes, because the broker may otherwise fall back to seven days (KAFKA-17584). The plan has a note on it. The
+ * per-broker values are written first, and stay if the change then fails or is undone.
  *
  * <p>A keystore or truststore location is written even if it is unchanged, to reload the file, and then needs no
  * consent. The broker validates the file first, under an equivalent path with {@code /./} in it. Any other change of
@@ -64,10 +64,10 @@ public final class Configs {
     }
 
     /**
-     * Returns the operations; {@code Quorate.configs()} has the settings of its {@code Quorate}.
+     * Creates an instance; {@code Quorate.configs()} returns one with the settings of its {@code Quorate}.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout how long a single call may take, more than zero
+     * @param callTimeout the timeout of each call; must be positive
      * @param time the clock
      * @return the operations
      */
@@ -75,20 +75,20 @@ public final class Configs {
         return new Configs(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), time, false);
     }
 
-    /** {@return the same operations for a principal that may describe every topic, where that cannot be verified} */
+    /** {@return a copy that assumes that the principal may describe every topic, where that cannot be verified} */
     public Configs assumeAllTopicsVisible() {
         return new Configs(calls, time, true);
     }
 
-    /** {@return the dynamic defaults of all brokers} */
+    /** {@return the resource for the cluster-wide dynamic broker defaults} */
     public static ConfigResource cluster() {
         return Resources.CLUSTER;
     }
 
     /**
-     * Names the configs of one broker.
+     * Returns the config resource of a broker.
      *
-     * @param nodeId its id
+     * @param nodeId the broker id
      * @return the resource
      */
     public static ConfigResource broker(int nodeId) {
@@ -96,9 +96,9 @@ public final class Configs {
     }
 
     /**
-     * Names the log levels of one broker, by logger. The broker forgets changes when it restarts.
+     * Returns the config resource for a broker's log levels, keyed by logger name. Changes are lost when the broker restarts.
      *
-     * @param nodeId its id
+     * @param nodeId the broker id
      * @return the resource
      */
     public static ConfigResource loggers(int nodeId) {
@@ -106,7 +106,7 @@ public final class Configs {
     }
 
     /**
-     * Names the configs of a topic.
+     * Returns the config resource of a topic.
      *
      * @param name the topic
      * @return the resource
@@ -116,7 +116,7 @@ public final class Configs {
     }
 
     /**
-     * Names the configs of a group. Needs kafka-clients 4.0.
+     * Returns the config resource of a group. Needs kafka-clients 4.0.
      *
      * @param groupId the group
      * @return the resource
@@ -127,7 +127,7 @@ public final class Configs {
     }
 
     /**
-     * Names a subscription to client metrics (KIP-714). It exists as long as it has a config.
+     * Returns the config resource of a client metrics subscription (KIP-714). It exists as long as it has a config.
      *
      * @param name the subscription
      * @return the resource
@@ -137,7 +137,7 @@ public final class Configs {
     }
 
     /**
-     * Lists the subscriptions to client metrics. Changes nothing.
+     * Lists the client metrics subscriptions. Changes nothing.
      *
      * @return their names, sorted
      * @throws ClusterReadException if they could not be read
@@ -153,7 +153,7 @@ public final class Configs {
      * Reads every config of a resource, with its source and the values that it overrides. Changes nothing.
      *
      * @param resource for example {@link #broker(int)}
-     * @return the configs; of {@link #cluster()} only those that are set
+     * @return the configs; for {@link #cluster()}, only those that are set
      * @throws ClusterReadException if they could not be read, the topic does not exist, or the broker is not running
      */
     public ConfigDescription observe(ConfigResource resource) {
@@ -177,10 +177,10 @@ public final class Configs {
     }
 
     /**
-     * Plans the way back from a plan that was applied, for example to the earlier level of a logger. Changes nothing.
+     * Plans the rollback of an applied plan, for example to restore a logger's previous level. Changes nothing.
      *
      * @param applied the plan to undo
-     * @return a plan, which is refused if an earlier value was sensitive, or somebody has set another value since
+     * @return a plan, which is refused if an earlier value was sensitive, or a value has been changed again since
      * @throws ClusterReadException as {@link #plan} does
      */
     public ConfigPlan planUndo(ConfigPlan applied) {
@@ -190,13 +190,13 @@ public final class Configs {
     }
 
     /**
-     * Applies a plan, all keys or none, and waits up to 10 s until brokers report the new values. It plans again first, and writes
-     * nothing if the plan is refused, belongs to another cluster, has a risk that is not accepted, or is stale: a value has changed, or
-     * there is a risk that the plan did not show.
+     * Applies a plan atomically, and waits up to 10 s until brokers report the new values. It plans again first, and writes nothing if the
+     * plan is refused, belongs to another cluster, has a risk that is not accepted, or is stale: a value has changed, or there is a risk
+     * that the plan did not show.
      *
      * @param plan what {@link #plan} returned
      * @param accepted those of {@link ConfigPlan#risks()} that you consent to
-     * @return a success if the values were read back; of a sensitive one, only that it is set
+     * @return a success if the values were read back; for a sensitive value, only its presence is verified
      */
     public OperationResult apply(ConfigPlan plan, Risk... accepted) {
         return new ConfigRun(calls, reads, time).apply(plan, Set.copyOf(Arrays.asList(accepted)));
