@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Which replicas an unclean election would make leaders, and which brokers to start instead. Nothing has been changed yet. Immutable.
+ * A plan for an unclean leader election: the replicas that would become leaders, and the brokers to start to avoid the election. Nothing
+ * has been changed yet. Immutable.
  *
  * @see Elections#apply
  */
@@ -50,8 +51,8 @@ public final class ElectionPlan implements Plan {
      * @param leader the id of the broker
      * @param sizes the bytes in the log of each online replica whose size is known, by broker id; retention and compaction change them, so
      *     the largest log need not be the newest
-     * @param startFirst the brokers that would lead without an unclean election if they were started: the ISR and the eligible leader replicas,
-     *     which have every committed record, or else the last known leader, which may have lost what it had not flushed
+     * @param startFirst the brokers that would lead without an unclean election if they were started: the ISR and the eligible leader
+     *     replicas, which have every committed record, or else the last known leader, which may have lost what it had not flushed
      */
     public record Choice(TopicPartition partition, int leader, Map<Integer, Long> sizes, List<Integer> startFirst) {
         /** Copies the collections. */
@@ -93,7 +94,7 @@ public final class ElectionPlan implements Plan {
         return choices.isEmpty() ? Risk.NONE : Risk.DATA_LOSS;
     }
 
-    /** {@return the plan as text: for each partition first the broker to start instead, then the election and the commits of groups} */
+    /** {@return a human-readable plan: for each partition, the broker to start instead, the election, and the committed offsets} */
     @Override
     public String describe() {
         List<String> lines = new ArrayList<>();

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
-/** Which partitions got a leader, and why the others did not. Immutable. */
+/** The result of a leader election: the elected leaders, and the reason for each failure. Immutable. */
 public final class ElectionResult implements OperationResult {
     private final Map<TopicPartition, Integer> elected;
     private final Set<TopicPartition> notNeeded;
@@ -72,7 +72,7 @@ public final class ElectionResult implements OperationResult {
         return notNeeded;
     }
 
-    /** {@return what was refused, failed or could not be confirmed, and each order of replicas that was not restored} */
+    /** {@return the elections that were refused, failed or could not be confirmed, and any replica order that was not restored} */
     public List<Gap> failures() {
         return failures;
     }
@@ -83,8 +83,8 @@ public final class ElectionResult implements OperationResult {
     }
 
     /**
-     * Returns the commits that lie beyond {@link #endOffsets()}. These groups have read records that are now lost, and can skip new ones:
-     * reset them. Groups and ends that could not be read are gaps, which do not make the election a failure.
+     * Returns the committed offsets beyond {@link #endOffsets()}. These groups have read records that are now lost, and can skip new ones:
+     * reset them. Groups and end offsets that could not be read are gaps, which do not make the election a failure.
      *
      * @return the committed offsets by group id; none after a preferred election
      */

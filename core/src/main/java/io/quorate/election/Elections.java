@@ -36,9 +36,10 @@ import org.apache.kafka.common.TopicPartition;
  * quorate.elections().apply(plan, Set.of(new TopicConsent("orders", Risk.DATA_LOSS))).requireSuccess();
  * }</pre>
  *
- * <p>Needs Kafka 2.4, {@code ALTER} on the cluster and {@code DESCRIBE} on the topics. Every method that reads the cluster throws {@link
- * io.quorate.observe.ClusterObservationException} if no broker answers before anything is changed, and {@link
- * io.quorate.error.OperationInterruptedException} if the thread is interrupted. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Needs Kafka 2.4, {@code ALTER} on the cluster and {@code DESCRIBE} on the topics. Every method that reads the cluster throws
+ * {@link io.quorate.observe.ClusterObservationException} if no broker responds before anything is changed, and
+ * {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. Thread-safe. The caller owns {@code Admin} and
+ * closes it.
  */
 public final class Elections {
     private final ElectionReader reader;
@@ -48,29 +49,29 @@ public final class Elections {
     }
 
     /**
-     * Returns the elections of a cluster. {@code Quorate.elections()} does the same.
+     * Returns the leader election API for a cluster, as {@code Quorate.elections()} does.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the limit of each call, and of each wait for the brokers to report a change
+     * @param callTimeout the timeout of each call, and of each wait for the brokers to report a change
      * @param time the clock
-     * @return the elections
-     * @throws IllegalArgumentException if the limit is not more than zero
+     * @return the election API
+     * @throws IllegalArgumentException if the timeout is not positive
      */
     public static Elections using(Admin admin, Duration callTimeout, Time time) {
         AdminCalls calls = new AdminCalls(admin, Durations.positive("callTimeout", callTimeout));
         return new Elections(new ElectionReader(calls, Objects.requireNonNull(time, "time"), false));
     }
 
-    /** {@return a copy that takes the principal to see every topic where that cannot be verified} */
+    /** {@return a copy that assumes that the principal may describe every topic, where that cannot be verified} */
     public Elections assumeAllTopicsVisible() {
         return new Elections(new ElectionReader(reader.calls(), reader.time(), true));
     }
 
     /**
-     * Lets the preferred replica lead every partition. Like {@link #electPreferred(Set)}, and not a success if topics may be hidden from the
-     * principal.
+     * Runs a preferred leader election for all partitions. Like {@link #electPreferred(Set)}, but the result is not a success if topics may
+     * be hidden from the principal.
      *
-     * @return what was elected, and why the rest was not
+     * @return the elected leaders, and the reason for each failure
      */
     public ElectionResult electPreferred() {
         ClusterState state = reader.all(Set.of(Section.TOPICS));
@@ -78,11 +79,11 @@ public final class Elections {
     }
 
     /**
-     * Lets the preferred replica, the first in the list, lead these partitions, 500 at a time. Loses no records and changes no list of
-     * replicas. Waits one call timeout for a preferred replica that is online and not yet in sync.
+     * Elects the preferred (first) replica as the leader of these partitions, in batches of 500. Loses no records and changes no replica
+     * assignment. Waits one call timeout for a preferred replica that is online and not yet in sync.
      *
      * @param partitions the partitions; an empty set elects nothing
-     * @return what was elected, and why the rest was not
+     * @return the elected leaders, and the reason for each failure
      */
     public ElectionResult electPreferred(Set<TopicPartition> partitions) {
         return new PreferredElection(reader).run(reader.topics(partitions), partitions, List.of());
@@ -110,8 +111,9 @@ public final class Elections {
      *
      * <p>Keeps Kafka's choice, the first online replica, unless another is shown to have newer records. The evidence is the state of
      * idempotent producers on each replica (Kafka 2.8, {@code READ} on the topic; it expires after a day by default), or else the size of
-     * the logs if the topic's configs rule out retention, compaction and tiering ({@code DESCRIBE_CONFIGS}), and it is no
-     * repartition topic of Kafka Streams. Earlier configs and {@code deleteRecords} cannot be seen. Without these ACLs there is no such evidence, and the plan says so.
+     * the logs if the topic's configs rule out retention, compaction and tiering ({@code DESCRIBE_CONFIGS}), and it is not a Kafka Streams
+     * repartition topic. Earlier configs and {@code deleteRecords} cannot be detected. Without these ACLs there is no such evidence, and
+     * the plan says so.
      *
      * @param partitions the partitions; one that has a leader is left alone, and an empty set plans nothing
      * @return the plan
@@ -141,24 +143,23 @@ public final class Elections {
     }
 
     /**
-     * Elects what a plan says. <b>Records that the new leader lacks are lost for good</b>: the other replicas truncate their logs when they
-     * return.
+     * Runs the planned unclean elections. <b>Records that the new leader lacks are permanently lost</b>: the other replicas truncate their
+     * logs when they return.
      *
-     * <p>Nothing is done if the plan has problems, is for another cluster, or a consent is missing. A partition that has changed since the plan
-     * is not elected. Kafka elects the first online replica, so the chosen one is put first where needed, and the order is restored afterwards,
-     * also after a failure or an interrupt. If it could not be, the result is not a success and states the original order.
+     * <p>Nothing is done if the plan has problems, is for another cluster, or a consent is missing. A partition that has changed since the
+     * plan is not elected. Kafka elects the first online replica, so the chosen one is put first where needed, and the order is restored
+     * afterwards, also after a failure or an interrupt. If it could not be, the result is not a success and states the original order.
      *
-     * <p>A plan leaves out a partition if no replica is online, or an eligible one is. A move in progress continues afterwards. Kafka
-     * accepts no order with an unregistered broker, so reordering removes that replica; add another one afterwards.
-     * It is a success if the chosen replica already leads, or a broker with
-     * every record has become the leader meanwhile. If the election times out twice and no leader appears, the chosen
-     * replica stays first, because the request may still arrive. After an interrupt, what could not be restored is a
-     * suppressed exception. A leader below min ISR may not report its end, which is a gap in the commits; listing those
-     * needs {@code DESCRIBE} on the groups.
+     * <p>A plan leaves out a partition if no replica is online, or an eligible leader is online. An ongoing reassignment continues
+     * afterwards. Kafka rejects an assignment with an unregistered broker, so reordering removes that replica; add another one afterwards.
+     * It is a success if the chosen replica already leads, or a broker with every record has become the leader meanwhile. If the election
+     * times out twice and no leader appears, the chosen replica stays first, because the request may still arrive. After an interrupt, a
+     * failure to restore the order is attached as a suppressed exception. A leader below min ISR may not report its end offset, which is a
+     * gap in the committed offsets; listing those needs {@code DESCRIBE} on the groups.
      *
      * @param plan the plan
      * @param consents {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}
-     * @return what was elected, why the rest was not, and which groups have committed beyond the new ends
+     * @return the elected leaders, the failures, and the groups with committed offsets beyond the new log end offsets
      */
     public ElectionResult apply(ElectionPlan plan, Set<TopicConsent> consents) {
         List<Gap> refusals = plan.refusals(consents);
@@ -168,12 +169,13 @@ public final class Elections {
     }
 
     /**
-     * Reads the {@code --path-to-json-file} of {@code kafka-leader-election.sh}: <code>{"partitions":[{"topic":"orders","partition":0}]}</code>.
+     * Reads the {@code --path-to-json-file} of {@code kafka-leader-election.sh}:
+     * <code>{"partitions":[{"topic":"orders","partition":0}]}</code>.
      *
      * @param file the file
      * @return its partitions
      * @throws IOException if it cannot be read
-     * @throws IllegalArgumentException if it is not such JSON, or names a partition twice
+     * @throws IllegalArgumentException if it is malformed, or names a partition twice
      */
     public static Set<TopicPartition> readPartitions(Path file) throws IOException {
         return ElectionFile.read(file);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Leader elections: preferred ones, and unclean ones by a plan. Start at {@link io.quorate.election.Elections}. */
+/** Preferred leader elections, and planned unclean leader elections. Start at {@link io.quorate.election.Elections}. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.election;
