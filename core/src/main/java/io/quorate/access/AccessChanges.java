@@ -22,13 +22,13 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
- * The planned changes of access, and the differences that stay, with the reasons.
+ * The planned ACL and quota changes, and the differences that will not be fixed, with the reasons.
  *
- * <p>The list of steps that planning returns remembers the ACLs and consents that it relies on, see {@link #waiting}. A list that you
- * filter or copy does not: its steps are only checked against each other.
+ * <p>The list of steps that planning returns carries the ACLs and consents that it relies on, see {@link #waiting}. A list that you filter
+ * or copy does not: its steps are only checked against each other.
  *
- * <p>No step lets a principal do what neither the cluster before nor the declaration allows. Wildcard principals and
- * hosts, prefixes and implied operations count. This is checked when planning, and again before each write:
+ * <p>No step grants a permission that neither the existing ACLs nor the policy grant. Wildcard principals and hosts, prefixes and implied
+ * operations count. This is checked when planning, and again before each write:
  *
  * <ul>
  *   <li>Creating an ALLOW waits for the declared DENY ACLs that restrict it. If a creation fails, nothing is removed.
@@ -40,9 +40,9 @@ import org.apache.kafka.common.acl.AclBinding;
  *       the declared ACLs of that resource, or for consent for the resource.
  * </ul>
  *
- * @param clusterId the cluster that it was planned for
- * @param steps the changes; what gives rights comes before what takes them
- * @param leftOut the violations that stay, or some of their steps
+ * @param clusterId the id of the cluster that the plan is for
+ * @param steps the changes; steps that grant permissions precede those that revoke them
+ * @param leftOut the violations that the plan does not fix, or fixes only in part
  */
 public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftOut> leftOut) implements Plan {
     /** Copies the lists. */
@@ -52,10 +52,10 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     /**
-     * A violation that is not removed.
+     * A violation that the plan does not fix.
      *
-     * @param drift what it is
-     * @param reason why not
+     * @param drift the violation
+     * @param reason why it is not fixed
      */
     public record LeftOut(AccessDrift drift, String reason) {
         private String text() {
@@ -64,21 +64,21 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     /**
-     * Says which steps would take the control of the cluster from the caller, as it is now.
+     * Finds the steps that would lock the caller out of the cluster, given its current ACLs.
      *
-     * @param now the access as it was just seen
-     * @param caller who is about to apply the changes
-     * @return these steps, with the reason; none if the caller keeps what it needs
+     * @param now the current access state
+     * @param caller the principal that will apply the changes
+     * @return those steps and the reason; no steps if the caller keeps the permissions that it needs
      */
     public LockOut lockOut(AccessState now, Caller caller) {
         return LockOut.of(now, steps, caller);
     }
 
     /**
-     * Says which steps are not safe to apply yet, because of a step that is not done or a change since planning: an ACL step that would
-     * allow what neither the cluster nor the declaration allows, or a quota step that would tighten a limit without consent.
+     * Finds the steps that are not yet safe to apply, because another step is pending or the cluster has changed since planning: ACL steps
+     * that would grant access beyond both the existing ACLs and the policy, and quota steps that would tighten a limit without consent.
      *
-     * @param before the access as it was seen before the first step
+     * @param before the access state observed before the first step
      * @param done the steps that have succeeded since
      * @return the reason by step; all other steps may be applied, in any order
      */
@@ -99,17 +99,17 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     /**
-     * Says for each difference what becomes of it, why, and at which risk.
+     * Reports the planned action, the reason and the risk for each difference.
      *
-     * @param report what the changes were planned from
-     * @param outcomes how steps have ended, with details where there are some; others are still to be made
-     * @return an entry for each, for a {@link PlanReport}
+     * @param report the report that the changes were planned from
+     * @param outcomes the outcomes of finished steps, with any details; other steps are reported as planned
+     * @return an entry for each difference, for a {@link PlanReport}
      */
     public List<PlanReport.Entry> explain(AccessReport report, Map<AccessStep, PlanReport.Decision> outcomes) {
         return AccessEntries.of(report, this, outcomes);
     }
 
-    /** {@return the changes for people; a line for each step, and one for each violation that stays} */
+    /** {@return a human-readable plan, with a line for each step and for each violation that is not fixed} */
     @Override
     public String describe() {
         if (steps.isEmpty() && leftOut.isEmpty()) {

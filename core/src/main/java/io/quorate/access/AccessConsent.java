@@ -4,16 +4,16 @@ package io.quorate.access;
 import io.quorate.topic.Risk;
 
 /**
- * Your consent to one risk for the access of one principal or entity.
+ * Your consent to one risk of changing the ACLs or quotas of one principal or quota entity.
  *
- * @param subject as it stands in the report, for example {@code User:shop} or {@code quota of user shop}
- * @param risk which risk
+ * @param subject the subject as it appears in the report, for example {@code User:shop} or {@code quota of user shop}
+ * @param risk the accepted risk
  */
 public record AccessConsent(String subject, Risk risk) {
     /**
-     * Checks that the risk is one that a change of access can have.
+     * Validates that the risk applies to ACL or quota changes.
      *
-     * @throws IllegalArgumentException if no change of access has it, or it needs no consent
+     * @throws IllegalArgumentException if the risk is neither {@code AVAILABILITY} nor {@code UNKNOWN_OWNER}
      */
     public AccessConsent {
         if (risk != Risk.AVAILABILITY && risk != Risk.UNKNOWN_OWNER) {

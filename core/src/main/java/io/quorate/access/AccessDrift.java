@@ -6,13 +6,13 @@ import io.quorate.topic.Risk;
 import java.util.List;
 
 /**
- * One difference between the access to a cluster and what is declared.
+ * One difference between a cluster's ACLs, quotas or SCRAM users and the declared policy.
  *
- * @param kind what kind of difference
- * @param subject whose access it is: a principal, a quota or a user
- * @param seen what was seen
- * @param remedy what to do about it
- * @param steps what would remove it; none if nothing here can
+ * @param kind the kind of difference
+ * @param subject the affected principal, quota entity or user
+ * @param seen a description of the observed difference
+ * @param remedy the recommended action
+ * @param steps the steps that would fix it; empty if Quorate cannot fix it
  */
 public record AccessDrift(Kind kind, String subject, String seen, String remedy, List<AccessStep> steps)
         implements Finding {
@@ -22,39 +22,39 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
      * <p>Later releases may add constants.
      */
     public enum Kind {
-        /** A declared right is not granted. */
+        /** A declared ALLOW ACL is missing. */
         MISSING_RIGHT(Risk.SAFE),
-        /** As {@link #MISSING_RIGHT}, and the first ACL of a resource that everybody may use perhaps, as long as it has none. */
+        /** Like {@link #MISSING_RIGHT}, but it would be the first ACL on a resource that may be open to everyone while it has no ACLs. */
         FIRST_ACL(Risk.AVAILABILITY),
-        /** A declared denial is not there. */
+        /** A declared DENY ACL is missing. */
         MISSING_DENIAL(Risk.AVAILABILITY),
-        /** A denial that nobody declared takes a declared right away. */
+        /** An undeclared DENY ACL overrides a declared ALLOW ACL. */
         DENIED_RIGHT(Risk.IMPOSSIBLE),
-        /** Somebody has a right to what is owned, and nobody declared it. */
+        /** An undeclared ALLOW ACL exists on an owned resource. */
         UNDECLARED_RIGHT(Risk.UNKNOWN_OWNER),
-        /** Something is denied about what is owned, and nobody declared that. */
+        /** An undeclared DENY ACL exists on an owned resource. */
         UNDECLARED_DENIAL(Risk.UNKNOWN_OWNER),
-        /** A declared principal has more rights than declared, to what is not owned. A remark. */
+        /** A declared principal has an undeclared ACL on a resource that the policy does not own. Not a violation. */
         OTHER_RIGHT(Risk.NONE),
-        /** A declared limit is not set, and setting it tightens no client's effective limit. */
+        /** A declared quota is not set, and setting it tightens no client's effective limit. */
         MISSING_LIMIT(Risk.SAFE),
-        /** The limit is lower than declared. */
+        /** The quota is lower than declared. */
         LOW_LIMIT(Risk.SAFE),
-        /** The limit is higher than declared: who is within it now would be throttled. */
+        /** The quota is higher than declared; lowering it may throttle clients that are currently within it. */
         HIGH_LIMIT(Risk.AVAILABILITY),
-        /** Somebody who is owned has a limit that nobody declared. */
+        /** An owned entity has an undeclared quota. */
         UNDECLARED_LIMIT(Risk.UNKNOWN_OWNER),
-        /** A declared user cannot log in. */
+        /** A declared user lacks a required SCRAM credential. */
         MISSING_USER(Risk.IMPOSSIBLE),
-        /** Somebody can log in with a name that is owned, and nobody declared that. A remark. */
+        /** An undeclared SCRAM user has an owned name. Not a violation. */
         UNDECLARED_USER(Risk.NONE),
-        /** It is not known: denied, unreachable or switched off. */
+        /** The state could not be read: the request was denied, the cluster was unreachable, or the feature is disabled. */
         NOT_READABLE(Risk.IMPOSSIBLE),
-        /** A declared limit is not set, and some clients have a higher one now, or none. */
+        /** A declared quota is not set, and some clients currently have a higher limit or none. */
         MISSING_LOWER_LIMIT(Risk.AVAILABILITY),
-        /** As {@link #UNDECLARED_LIMIT}, and without it a tighter limit applies. Needs consent to {@link Risk#AVAILABILITY}, too. */
+        /** Like {@link #UNDECLARED_LIMIT}, but removing it tightens a quota. Also needs consent to {@link Risk#AVAILABILITY}. */
         UNDECLARED_HIGHER_LIMIT(Risk.UNKNOWN_OWNER),
-        /** Brokers would reject a declared limit. */
+        /** Brokers would reject a declared quota. */
         INVALID_LIMIT(Risk.IMPOSSIBLE),
         /** The host of an ACL is a CIDR range, and the cluster is not known to support that. Its step is never planned. */
         UNSUPPORTED_HOST(Risk.IMPOSSIBLE);
@@ -71,17 +71,17 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         steps = List.copyOf(steps);
     }
 
-    /** {@return what may be lost if the difference is removed} */
+    /** {@return the risk of fixing the difference} */
     public Risk risk() {
         return kind.risk;
     }
 
-    /** {@return every risk of removing the difference, {@link #risk()} first; each needs its own consent} */
+    /** {@return every risk of fixing the difference, {@link #risk()} first; each needs its own consent} */
     public List<Risk> risks() {
         return kind == Kind.UNDECLARED_HIGHER_LIMIT ? List.of(kind.risk, Risk.AVAILABILITY) : List.of(kind.risk);
     }
 
-    /** {@return whether action is required; otherwise it is a remark} */
+    /** {@return whether action is required; otherwise it is informational} */
     public boolean isViolation() {
         return kind.risk != Risk.NONE;
     }

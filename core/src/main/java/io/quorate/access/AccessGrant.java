@@ -18,7 +18,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * What one principal may do.
+ * The permissions of one principal, expressed as roles and individual ACLs.
  *
  * <pre>{@code
  * AccessGrant shop = AccessGrant.toUser("shop")
@@ -54,9 +54,9 @@ public final class AccessGrant {
     }
 
     /**
-     * Returns a builder for somebody who logs in with a name.
+     * Returns a builder for a principal of type {@code User}.
      *
-     * @param name for example {@code shop}, which is {@code User:shop} in ACLs
+     * @param name the user name, for example {@code shop} for the principal {@code User:shop}
      * @return the builder
      */
     public static Builder toUser(String name) {
@@ -74,32 +74,32 @@ public final class AccessGrant {
         return new Builder(principal);
     }
 
-    /** {@return who} */
+    /** {@return the principal, for example {@code User:shop}} */
     public String principal() {
         return principal;
     }
 
-    /** {@return from where; {@code *} is anywhere} */
+    /** {@return the client hosts that the roles apply to; {@code *} matches any host} */
     public Set<String> hosts() {
         return hosts;
     }
 
-    /** {@return by role, the names of topics, groups or whatever it is about} */
+    /** {@return the resource names, such as topics or groups, by role} */
     public Map<AccessRole, Set<String>> roles() {
         return roles;
     }
 
-    /** {@return the ACLs that were declared one by one} */
+    /** {@return the ACLs that were declared individually rather than through a role} */
     public Set<AclBinding> rawAcls() {
         return rawAcls;
     }
 
-    /** {@return every ACL that this needs} */
+    /** {@return all ACLs of this grant, including those that its roles expand to} */
     public Set<AclBinding> acls() {
         return all;
     }
 
-    /** {@return the grant for people, in one line} */
+    /** {@return a human-readable, one-line description of the grant} */
     public String describe() {
         String parts = roles.entrySet().stream()
                 .map(role -> role.getKey().word() + " " + String.join(", ", role.getValue()))
@@ -144,7 +144,7 @@ public final class AccessGrant {
         }
 
         /**
-         * Restricts the roles to clients from a host. If not set, they count from anywhere.
+         * Restricts the roles to clients that connect from this host. By default, they apply to any host.
          *
          * @param address an IP address
          * @return this builder
@@ -157,10 +157,10 @@ public final class AccessGrant {
         /**
          * Adds a role.
          *
-         * @param role what the principal does
-         * @param names with what; each a name, a beginning of names followed by {@code *}, or {@code *} for all
+         * @param role the role to grant
+         * @param names the resources: each a literal name, a prefix followed by {@code *}, or {@code *} for all
          * @return this builder
-         * @throws IllegalArgumentException if a name is none for this role
+         * @throws IllegalArgumentException if a name is not valid for this role
          */
         public Builder role(AccessRole role, String... names) {
             return role(role, Arrays.asList(names));
@@ -169,10 +169,10 @@ public final class AccessGrant {
         /**
          * Adds a role.
          *
-         * @param role what the principal does
-         * @param names with what
+         * @param role the role to grant
+         * @param names the resource names or prefixes
          * @return this builder
-         * @throws IllegalArgumentException if a name is none for this role
+         * @throws IllegalArgumentException if a name is not valid for this role
          */
         public Builder role(AccessRole role, Collection<String> names) {
             names.forEach(name -> role.acls(principal, ANYWHERE, name));
@@ -181,12 +181,13 @@ public final class AccessGrant {
         }
 
         /**
-         * Adds an ACL for which there is no role, or a denial.
+         * Adds an individual ACL, such as a DENY or a permission that no role covers.
          *
-         * @param pattern of what
-         * @param entry for the same principal, an operation that is allowed or denied
+         * @param pattern the resource pattern
+         * @param entry the operation to allow or deny, for this grant's principal
          * @return this builder
-         * @throws IllegalArgumentException if it is for another principal, or matches ACLs in place of being one
+         * @throws IllegalArgumentException if the ACL is for another principal, has an {@code UNKNOWN} component, or has an invalid
+         *     resource name
          */
         public Builder acl(ResourcePattern pattern, AccessControlEntry entry) {
             AclBinding acl = new AclBinding(pattern, entry);

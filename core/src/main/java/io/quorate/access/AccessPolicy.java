@@ -162,7 +162,7 @@ public final class AccessPolicy {
         /**
          * Declares a SCRAM user. Passwords are not part of a policy.
          *
-         * @param name its name
+         * @param name the user name
          * @param mechanisms {@code SCRAM-SHA-256}, {@code SCRAM-SHA-512} or both; none accepts any
          * @return this builder
          * @throws IllegalArgumentException for any other mechanism

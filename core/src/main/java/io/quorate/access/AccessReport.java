@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Every difference between the access to a cluster and what is declared.
+ * All differences between a cluster's ACLs, quotas and SCRAM users and the declared policy.
  *
- * @param state what was seen; a change is made only as long as it still holds
- * @param drifts every drift and remark
+ * @param state the observed state; a planned change is applied only while it still holds
+ * @param drifts all violations and informational drifts
  */
 public record AccessReport(AccessState state, List<AccessDrift> drifts) {
     /** Copies the drifts. */
@@ -21,7 +21,7 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
         drifts = List.copyOf(drifts);
     }
 
-    /** {@return what somebody has to do something about: the drifts without the remarks} */
+    /** {@return the drifts that require action, without the informational ones} */
     public List<AccessDrift> violations() {
         return drifts.stream().filter(AccessDrift::isViolation).toList();
     }
@@ -32,19 +32,19 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
     }
 
     /**
-     * Plans the changes that bring the access nearer to what is declared. Nothing is changed by it. What would take the control
-     * of the cluster from the caller is left out, whatever the mode and the consents.
+     * Plans the changes that reconcile ACLs and quotas with the policy. Changes nothing. Steps that would lock the caller out of the
+     * cluster are left out, regardless of mode and consents.
      *
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes, each for one subject; they count in mode {@link Mode#RECONCILE} only
-     * @param caller who will apply the changes
+     * @param mode the allowed changes
+     * @param consents the accepted risks, by subject; they apply from mode {@link Mode#RECONCILE} up
+     * @param caller the principal that will apply the changes
      * @return the steps, and what is left out and why
      */
     public AccessChanges plan(Mode mode, Set<AccessConsent> consents, Caller caller) {
         return AccessPlanning.plan(this, mode, consents, caller);
     }
 
-    /** {@return the report for people: a line for each subject, and under it a line for each drift and its remedy} */
+    /** {@return a human-readable report: each subject, followed by its drifts and their remedies} */
     public String describe() {
         if (drifts.isEmpty() && state.access().equals(AccessBackup.notAsked())) {
             return "No ACLs, quotas or users are declared for cluster " + state.clusterId() + ".";

@@ -21,11 +21,11 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * What somebody does with Kafka, and the ACLs that this needs. Where one operation implies another, only the first is granted: who
- * may read, write, alter or delete may also describe, and who may alter configs may describe them.
+ * A typical use of Kafka, and the ACLs that it requires. Implied operations are not granted separately: {@code READ}, {@code WRITE},
+ * {@code ALTER} and {@code DELETE} imply {@code DESCRIBE}, and {@code ALTER_CONFIGS} implies {@code DESCRIBE_CONFIGS}.
  *
- * <p>The operations are those that brokers ask for since 2.8. Older ones also want {@code IDEMPOTENT_WRITE} on the cluster for
- * producers, which is an ACL of its own.
+ * <p>The operations are those that brokers require since Kafka 2.8. Older brokers also require {@code IDEMPOTENT_WRITE} on the cluster for
+ * producers, which must be granted separately.
  *
  * <p>Later releases may add roles. The ACLs of an existing role never grow.
  */
@@ -44,14 +44,14 @@ public enum AccessRole {
             needs.on(ResourceType.TOPIC, name, WRITE);
         }
     },
-    /** Is a member of groups of any type, and commits offsets there. */
+    /** Joins groups of any type and commits their offsets. */
     GROUPS("groups") {
         @Override
         void add(Needs needs, String name) {
             needs.on(ResourceType.GROUP, name, READ);
         }
     },
-    /** Writes in transactions with these transactional ids. */
+    /** Produces transactionally with the given transactional ids. */
     TRANSACTIONS("transactions") {
         @Override
         void add(Needs needs, String name) {
@@ -73,8 +73,8 @@ public enum AccessRole {
         }
     },
     /**
-     * Runs Kafka Streams with this {@code application.id}, by either protocol: its group, its internal topics and its transactions.
-     * What it reads and writes besides is {@link #READ_TOPICS} and {@link #WRITE_TOPICS}.
+     * Runs Kafka Streams with this {@code application.id}, with either group protocol: its group, its internal topics and its transactions.
+     * Its input and output topics need {@link #READ_TOPICS} and {@link #WRITE_TOPICS}.
      */
     STREAMS("streams") {
         @Override
@@ -85,8 +85,8 @@ public enum AccessRole {
         }
     },
     /**
-     * Runs workers of Kafka Connect with this {@code group.id}: their group, the groups of sinks and the transactions of sources.
-     * The three topics where they store things are {@link #READ_TOPICS} and {@link #WRITE_TOPICS}.
+     * Runs Kafka Connect workers with this {@code group.id}: covers the worker group, sink connector groups and source connector
+     * transactions. The config, offset and status topics need {@link #READ_TOPICS} and {@link #WRITE_TOPICS}.
      */
     CONNECT("connect") {
         @Override
@@ -97,7 +97,7 @@ public enum AccessRole {
             needs.on(ResourceType.TRANSACTIONAL_ID, name + "-*", WRITE);
         }
     },
-    /** Describes the cluster and topics with their configs, and groups; see also {@link #INSPECT}. Takes no name but {@code *}. */
+    /** Describes the cluster and topics with their configs, and groups; see also {@link #INSPECT}. Accepts only the name {@code *}. */
     MONITOR("monitor") {
         @Override
         void add(Needs needs, String name) {
@@ -106,7 +106,7 @@ public enum AccessRole {
             needs.on(ResourceType.GROUP, "*", DESCRIBE);
         }
     },
-    /** Changes the cluster: ACLs, quotas, users, broker configs; see also {@link #REASSIGN}. Takes no name but {@code *}. */
+    /** Changes the cluster: ACLs, quotas, users, broker configs; see also {@link #REASSIGN}. Accepts only the name {@code *}. */
     OPERATE("operate") {
         @Override
         void add(Needs needs, String name) {
@@ -115,7 +115,7 @@ public enum AccessRole {
     },
     /**
      * Describes everything but records: {@link #MONITOR}, group configs and transactional ids. Enough for a complete backup. Kafka reports
-     * the producers of an open transaction only with {@link #READ_TOPICS}. Takes no name but {@code *}.
+     * the producers of an open transaction only with {@link #READ_TOPICS}. Accepts only the name {@code *}.
      */
     INSPECT("inspect") {
         @Override
@@ -127,7 +127,7 @@ public enum AccessRole {
     },
     /**
      * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no narrower ACLs, so this also allows
-     * changing ACLs and any topic config. Takes no name but {@code *}.
+     * changing ACLs and any topic config. Accepts only the name {@code *}.
      */
     REASSIGN("reassign") {
         @Override
@@ -143,24 +143,24 @@ public enum AccessRole {
         this.word = word;
     }
 
-    /** {@return the word for it in files, for example {@code read}} */
+    /** {@return the role's name in policy files, for example {@code read}} */
     public String word() {
         return word;
     }
 
-    /** {@return whether it is about the whole cluster, so that it takes no name but {@code *}} */
+    /** {@return whether the role applies to the whole cluster, and so accepts only the name {@code *}} */
     public boolean isClusterWide() {
         return this == MONITOR || this == OPERATE || this == INSPECT || this == REASSIGN;
     }
 
     /**
-     * Returns the ACLs that somebody in this role needs.
+     * Returns the ACLs that a principal needs for this role.
      *
-     * @param principal who, for example {@code User:shop}
-     * @param host from where; {@code *} for anywhere
-     * @param name of what; a name, a beginning of names followed by {@code *}, or {@code *} for all
+     * @param principal the principal, for example {@code User:shop}
+     * @param host the client host; {@code *} for any
+     * @param name the resource: a literal name, a prefix followed by {@code *}, or {@code *} for all
      * @return the ACLs
-     * @throws IllegalArgumentException if the name is none
+     * @throws IllegalArgumentException if the name is not valid for this role
      */
     public List<AclBinding> acls(String principal, String host, String name) {
         boolean isId = this == STREAMS || this == CONNECT;

@@ -10,17 +10,17 @@ import org.apache.kafka.common.acl.AclBinding;
 /**
  * The ACLs, quotas and users that were read from a cluster.
  *
- * @param clusterId the cluster
+ * @param clusterId the cluster id
  * @param access its ACLs, quotas and SCRAM users
  * @param withoutAcls what brokers do with resources that have no ACL at all
  */
 public record AccessState(String clusterId, AccessBackup access, WithoutAcls withoutAcls) {
     /**
-     * Compares single ACLs with those of the cluster, by the risk rules of declarations. Pure.
+     * Compares individual ACLs with the cluster's, using the same risk rules as policies. Makes no calls to the cluster.
      *
      * @param present the ACLs that should exist
      * @param absent the ACLs that should not
-     * @param features those of the cluster, which decide whether a host may be a CIDR range
+     * @param features the cluster's finalized features, which determine whether a host may be a CIDR range
      * @return a drift for each ACL to add or remove, and for each ALLOW that an existing DENY cancels
      * @throws IllegalArgumentException if an ACL that should exist could never match
      */
@@ -34,8 +34,8 @@ public record AccessState(String clusterId, AccessBackup access, WithoutAcls wit
         /** Only super users may use them, Kafka's default. */
         DENIED,
         /**
-         * Perhaps everybody may use them: somebody has set the property, and brokers tell nobody to what, or it could not be
-         * read. Then the first ACL of a resource takes it away from all others.
+         * They may be open to everyone: the property is set (brokers do not expose its value), or could not be read. If so, the first ACL
+         * on a resource revokes access for all other principals.
          */
         PERHAPS_ALLOWED
     }

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBinding;
 
-/** One planned change of access. It is refused if what it was planned from has changed. */
+/** One planned ACL or quota change. It is refused if the state that it was planned from has changed. */
 public sealed interface AccessStep {
-    /** {@return what is changed, for people} */
+    /** {@return a human-readable description of the change} */
     String describe();
 
     /**
-     * An ACL is created.
+     * Creates an ACL.
      *
      * @param acl the ACL
      */
@@ -23,7 +23,7 @@ public sealed interface AccessStep {
     }
 
     /**
-     * An ACL is removed.
+     * Deletes an ACL.
      *
      * @param acl the ACL
      */
@@ -35,12 +35,12 @@ public sealed interface AccessStep {
     }
 
     /**
-     * A limit is set or removed.
+     * Sets or removes a quota value.
      *
-     * @param entity the name by entity type; empty for the default of the type
+     * @param entity the name by entity type; an empty name denotes the default entity
      * @param key for example {@code producer_byte_rate}
-     * @param from what it was when it was planned; empty for none
-     * @param to what it will be; empty for none
+     * @param from the value at planning time; empty if it was not set
+     * @param to the new value; empty to remove it
      */
     record ChangeLimit(Map<String, Optional<String>> entity, String key, Optional<Double> from, Optional<Double> to)
             implements AccessStep {

@@ -9,8 +9,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Internal, public only for other packages of Quorate: how ACLs and the names in them are written. A name that ends with {@code
- * *} stands for all names that begin so, and {@code *} for all names.
+ * Internal, public only for other packages of Quorate: the text form of ACLs and resource names. A name that ends with {@code *} is a
+ * prefix, and {@code *} alone matches all names.
  */
 public final class AclText {
     private static final String ALL = ResourcePattern.WILDCARD_RESOURCE;
@@ -18,7 +18,7 @@ public final class AclText {
     private AclText() {}
 
     /**
-     * Returns an ACL for people.
+     * Formats an ACL as human-readable text.
      *
      * @param acl the ACL
      * @return for example {@code allow User:shop from * READ on literal topic orders}
@@ -38,11 +38,11 @@ public final class AclText {
     }
 
     /**
-     * Reads a name as people write it.
+     * Parses a resource name into a resource pattern.
      *
-     * @param type what is named
-     * @param name a name, the beginning of names followed by {@code *}, or {@code *}
-     * @return the pattern for Kafka
+     * @param type the resource type
+     * @param name a literal name, a prefix followed by {@code *}, or {@code *}
+     * @return the resource pattern
      * @throws IllegalArgumentException if it is empty
      */
     public static ResourcePattern pattern(ResourceType type, String name) {
@@ -56,10 +56,10 @@ public final class AclText {
     }
 
     /**
-     * Writes what {@link #pattern} reads.
+     * Formats a resource pattern in the syntax that {@link #pattern} parses.
      *
-     * @param pattern a pattern of Kafka
-     * @return the name; empty if it would be read as something else
+     * @param pattern the resource pattern
+     * @return the name; empty if it would not parse back to the same pattern
      */
     public static Optional<String> name(ResourcePattern pattern) {
         String name = pattern.patternType() == PatternType.PREFIXED ? pattern.name() + ALL : pattern.name();

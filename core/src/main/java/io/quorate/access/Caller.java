@@ -8,18 +8,19 @@ import java.util.Optional;
  * principal, so you have to name it.
  *
  * @param principal for example {@code User:deployer}; empty if it is not known
- * @param isSuperUser whether it is one of the brokers' {@code super.users}, whom no ACL stops
+ * @param isSuperUser whether it is one of the brokers' {@code super.users}, which bypass ACLs
  */
 public record Caller(Optional<String> principal, boolean isSuperUser) {
-    /** {@return one of whom nothing is known: nobody is locked out then who might be it} */
+    /** {@return an unidentified caller; every principal that could be the caller is then protected from lockout} */
     public static Caller unknown() {
         return new Caller(Optional.empty(), false);
     }
 
     /**
-     * Returns one who needs ACLs. A name without a type, or a likely typo of a principal in the cluster's ACLs, counts as {@link #unknown()}.
+     * Returns a caller that is subject to ACLs. A name without a type, or a likely typo of a principal in the cluster's ACLs, counts as
+     * {@link #unknown()}.
      *
-     * <p>Any other name without an ACL that allows altering the cluster is taken for a super user.
+     * <p>Any other name without an ACL that allows altering the cluster is assumed to be a super user.
      *
      * @param principal for example {@code User:deployer}
      * @return the caller
@@ -28,7 +29,7 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
         return new Caller(Optional.of(principal), false);
     }
 
-    /** {@return one of the brokers' {@code super.users}} */
+    /** {@return a caller that is listed in the brokers' {@code super.users}} */
     public static Caller superUser() {
         return new Caller(Optional.empty(), true);
     }

@@ -22,8 +22,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
  * others one by one. Applying the result to the same cluster changes nothing. {@code ClusterBackup.access()} provides the
  * input, from a cluster or from a file.
  *
- * @param policy what was seen, as a declaration that owns nothing
- * @param leftOut what is there and cannot be declared, or could not be seen, a sentence each
+ * @param policy the observed ACLs, quotas and users, as a policy that owns no names
+ * @param leftOut a message for each item that cannot be declared or could not be read
  */
 public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
     /** Roles that can be told from their ACLs; those that manage come first, since they need more. */
@@ -47,15 +47,15 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
             "controller_mutation_rate",
             "connection_creation_rate");
 
-    /** Copies the sentences. */
+    /** Copies the list of messages. */
     public ExistingAccess {
         leftOut = List.copyOf(leftOut);
     }
 
     /**
-     * Writes the access down.
+     * Converts ACLs, quotas and users into a declaration.
      *
-     * @param access what was seen, or saved
+     * @param access the ACLs, quotas and users from a cluster or a backup
      * @return the declaration
      */
     public static ExistingAccess of(AccessBackup access) {

@@ -4,22 +4,22 @@ package io.quorate.access;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Internal, public only for other packages of Quorate: what a wanted limit of a quota is to the one that is there. */
+/** Internal, public only for other packages of Quorate: how a desired quota value compares with the current one. */
 public enum LimitChange {
-    /** It is there. */
+    /** The values are equal. */
     SAME,
-    /** There is none yet. */
+    /** No value is currently set. */
     MISSING,
-    /** It gives more than the one that is there. */
+    /** The desired value is higher. */
     RAISED,
-    /** It gives less: clients that are within their limit now would be throttled. */
+    /** The desired value is lower, so clients that are currently within their quota may be throttled. */
     LOWERED;
 
     /**
-     * Compares limits.
+     * Compares desired quota values with the current ones.
      *
-     * @param wanted by key
-     * @param seen by key
+     * @param wanted the desired values, by key
+     * @param seen the current values, by key
      * @return the change for each wanted key
      */
     public static Map<String, LimitChange> of(Map<String, Double> wanted, Map<String, Double> seen) {

@@ -19,10 +19,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Finds steps that would remove the caller's own right to see and change access. Only a super user could undo them.
+ * The steps that would revoke the caller's own permission to describe and alter ACLs and quotas. Only a super user could undo them.
  *
- * @param steps the steps; none if there is no danger
- * @param reason why; empty if there is none
+ * @param steps the offending steps; empty if there is no risk of lockout
+ * @param reason the explanation; empty if there is no risk of lockout
  */
 public record LockOut(Set<AccessStep> steps, String reason) {
     private static final Set<AclOperation> NEEDED = Set.of(

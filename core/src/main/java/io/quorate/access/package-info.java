@@ -1,6 +1,6 @@
 /**
- * Who may read, write and manage what, and how much of it: what is declared, and how a cluster differs from it. Only values and
- * decisions are here; {@code io.quorate.access.apply} reads and changes clusters.
+ * Declared ACLs, quotas and SCRAM users, and a cluster's drift from them. This package contains only values and planning logic;
+ * {@code io.quorate.access.apply} reads and changes clusters.
  */
 @NullMarked
 package io.quorate.access;

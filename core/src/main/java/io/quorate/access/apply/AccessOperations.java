@@ -35,7 +35,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 
 /**
- * Single changes of ACLs and SCRAM passwords. To keep access as declared, use {@link AccessReconciler}.
+ * Individual changes to ACLs and SCRAM passwords. To keep access as declared, use {@link AccessReconciler}.
  *
  * <pre>{@code
  * AccessOperations access = quorate.access().as(Caller.of("User:admin"));
@@ -44,10 +44,10 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  * access.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>Reading needs {@code DESCRIBE} on the cluster, changing {@code ALTER}. Without {@code DESCRIBE_CONFIGS} on the
- * cluster, more changes need consent. Passwords need Kafka 2.7, with KRaft 3.5. Every method that calls the cluster
- * throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted, and those that plan or
- * apply ACLs throw {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
+ * <p>Reading needs {@code DESCRIBE} on the cluster, and changes need {@code ALTER}. Without {@code DESCRIBE_CONFIGS} on the cluster, more
+ * changes need consent. Passwords need Kafka 2.7, or 3.5 in KRaft mode. Every method that calls the cluster throws
+ * {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted, and those that plan or apply ACLs throw
+ * {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
  *
  * <p>An ALLOW that an existing DENY cancels entirely is created, and the result is a failure. A password that ends with
  * a line break is refused; any other is stored even if no listener has its mechanism enabled. Passwords appear in no
@@ -67,10 +67,10 @@ public final class AccessOperations {
     }
 
     /**
-     * Returns the operations; {@code Quorate.access()} has the settings of its {@code Quorate}.
+     * Creates an instance; {@code Quorate.access()} returns one with the settings of its {@code Quorate}.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout how long a single call may take, more than zero
+     * @param callTimeout the timeout of each call; must be positive
      * @param time the clock
      * @return the operations, for an unknown caller
      */
@@ -93,8 +93,8 @@ public final class AccessOperations {
     }
 
     /**
-     * Names the SCRAM users that brokers log in with, which they do not reveal. Where brokers use SCRAM between themselves and these are
-     * not named, replacing or deleting any password of that mechanism needs consent to {@link Risk#AVAILABILITY}.
+     * Names the SCRAM users that brokers log in with, which brokers do not expose. If inter-broker authentication uses SCRAM and these
+     * users are not named, replacing or deleting any password of that mechanism needs consent to {@link Risk#AVAILABILITY}.
      *
      * @param users their names, without {@code User:}
      * @return the operations that protect these users
@@ -134,11 +134,10 @@ public final class AccessOperations {
     }
 
     /**
-     * Plans to remove exactly these ACLs. Changes nothing. Each needs consent to {@link Risk#UNKNOWN_OWNER} for its
-     * principal. If a principal has none of those that are named for a resource, the plan does not succeed: a name may
-     * be misspelled.
+     * Plans to remove exactly these ACLs. Changes nothing. Each needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. If a
+     * principal has none of the ACLs given for a resource, the plan does not succeed: a name may be misspelled.
      *
-     * @param acls the ACLs; none removes none
+     * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept
      * @return the steps, and what is left out and why
      */
@@ -185,7 +184,7 @@ public final class AccessOperations {
     }
 
     /**
-     * Applies the steps of a plan as {@link AccessReconciler#applyPlan} does, also if others were left out.
+     * Applies the steps of a plan as {@link AccessReconciler#applyPlan} does, even if other steps were left out.
      *
      * @param plan what {@link #planAdd} or {@code planRemove} returned
      * @return a success if nothing was left out, and every step was done and read back
@@ -202,7 +201,7 @@ public final class AccessOperations {
     /**
      * Lists the SCRAM users. Changes nothing.
      *
-     * @return by name, the mechanisms and their iterations
+     * @return the mechanisms and their iteration counts, by user name
      * @throws io.quorate.error.ClusterReadException if they could not be read
      */
     public SortedMap<String, List<ScramCredentialInfo>> listUsers() {
@@ -210,16 +209,14 @@ public final class AccessOperations {
     }
 
     /**
-     * Creates or replaces a password. A new one gets 4,096 iterations, Kafka's default; a replaced one keeps its
-     * number. Replacing that of the named caller, or one that brokers {@linkplain #brokersLogInAs may log in with},
-     * needs consent.
+     * Creates or replaces a password. A new one gets 4,096 iterations, Kafka's default; a replaced one keeps its iteration count. Replacing
+     * the named caller's password, or one that brokers {@linkplain #brokersLogInAs may log in with}, needs consent.
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism; each has its own password
-     * @param password not empty
+     * @param password the password; must not be empty
      * @param accepted {@link Risk#AVAILABILITY} to consent
-     * @return a success if the controller has stored it and a broker lists the credential; others learn of it a moment
-     *     later
+     * @return a success if the controller has stored it and a broker lists the credential; other brokers may lag briefly
      * @throws IllegalArgumentException if the name, the mechanism or the password is invalid
      */
     public OperationResult setPassword(String user, ScramMechanism mechanism, String password, Risk... accepted) {
@@ -231,7 +228,7 @@ public final class AccessOperations {
      *
      * @param user the name, without {@code User:}
      * @param credential the mechanism, and from 4,096 to 16,384 iterations
-     * @param password not empty
+     * @param password the password; must not be empty
      * @param accepted {@link Risk#AVAILABILITY} to consent
      * @return the result
      * @throws IllegalArgumentException if the name, the credential or the password is invalid
@@ -242,13 +239,13 @@ public final class AccessOperations {
     }
 
     /**
-     * Deletes a password. Open connections and ACLs stay. Refuses that of the caller, of a {@linkplain #brokersLogInAs broker}, and any
-     * if the caller has no {@linkplain #as name}.
+     * Deletes a SCRAM credential. Open connections and ACLs are unaffected. Refused for the caller's own credential, for that of a
+     * {@linkplain #brokersLogInAs broker}, and for any credential if the caller has not been {@linkplain #as named}.
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism
      * @param accepted {@link Risk#AVAILABILITY} if brokers may log in with it and their users are not named
-     * @return a success if the credential was there, and is no longer listed
+     * @return a success if the credential existed and is no longer listed
      * @throws IllegalArgumentException if the name is blank or the mechanism unknown
      */
     public OperationResult deletePassword(String user, ScramMechanism mechanism, Risk... accepted) {

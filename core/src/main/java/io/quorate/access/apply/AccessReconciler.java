@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the access to a cluster with what is declared, and changes it as far as you allow.
+ * Compares a cluster's ACLs, quotas and SCRAM users with a policy, and applies the changes that you allow.
  *
  * <pre>{@code
  * AccessReconciler access = AccessReconciler.using(admin).as(Caller.of("User:deployer"));
@@ -49,16 +49,14 @@ import org.slf4j.LoggerFactory;
  * access.applyPlan(changes).requireSuccess();
  * }</pre>
  *
- * <p>What is not declared stays, unless the declaration owns it and you consent. Rights are given before others are taken. A step is
- * refused if what it was planned from has changed, and if it would take the control of the cluster from whoever applies it.
+ * <p>Undeclared ACLs and quotas are kept, unless the policy owns them and you consent. Permissions are granted before others are revoked. A
+ * step is refused if the state that it was planned from has changed, or if it would lock the caller out of the cluster.
  *
- * <p>To see everything it needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, to change everything {@code ALTER}
- * and {@code ALTER_CONFIGS}. Kafka 2.7 is needed for users (KIP-554), 2.6 for quotas (KIP-546). Thread-safe. The caller owns
- * {@code Admin} and closes it.
+ * <p>Reading needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster; changes need {@code ALTER} and {@code ALTER_CONFIGS}.
+ * Kafka 2.7 is needed for users (KIP-554), 2.6 for quotas (KIP-546). Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>A declared ACL is created even if an undeclared wildcard covers it, and implied operations are no difference. A
- * grant that has become the first ACL of a possibly open resource since planning is stale, unless you consented to
- * {@code AVAILABILITY} for its principal.
+ * <p>A declared ACL is created even if an undeclared wildcard covers it, and implied operations do not count as drift. A grant that has
+ * become the first ACL of a possibly open resource since planning is stale, unless you consented to {@code AVAILABILITY} for its principal.
  *
  * <p>Brokers store an ACL with a CIDR host but never match it before {@code metadata.version} 4.4-IV1. If the version
  * is lower or unreadable, the ACL is not created, and steps that rely on it wait. A range is assumed to overlap every
@@ -88,8 +86,8 @@ public final class AccessReconciler {
     }
 
     /**
-     * Returns a reconciler whose calls take at most 10 s each. It does not know who the client is: then no principal loses the control of
-     * the cluster, see {@link #as}.
+     * Returns a reconciler with a call timeout of 10 s. The caller is unknown, so no principal may be locked out of the cluster; see
+     * {@link #as}.
      *
      * @param admin a client of the cluster; the caller closes it
      * @return the reconciler
@@ -99,23 +97,23 @@ public final class AccessReconciler {
     }
 
     /**
-     * Returns a reconciler with other settings; {@code Quorate.policy()} has those of its {@code Quorate}.
+     * Returns a reconciler with a custom timeout and clock. {@code Quorate.policy()} uses those of its {@code Quorate}.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout how long a single call may take
+     * @param callTimeout the timeout of each call
      * @param time the clock
      * @return the reconciler
-     * @throws IllegalArgumentException if the time-out is not more than zero
+     * @throws IllegalArgumentException if the timeout is not positive
      */
     public static AccessReconciler using(Admin admin, Duration callTimeout, Time time) {
         return new AccessReconciler(admin, callTimeout, time, Caller.unknown());
     }
 
     /**
-     * Reads the access to the cluster. Changes nothing in it.
+     * Reads the cluster's ACLs, quotas and users. Changes nothing.
      *
-     * @return what was seen; what could not be read is marked, with the cause
-     * @throws ClusterObservationException if no broker answers
+     * @return the observed state; anything that could not be read is a gap with its cause
+     * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public AccessState observe() {
@@ -141,11 +139,11 @@ public final class AccessReconciler {
     }
 
     /**
-     * Reads the access to the cluster and compares it with what is declared. Changes nothing in it.
+     * Reads the cluster's ACLs, quotas and users and compares them with the policy. Changes nothing.
      *
-     * @param policy what is declared
-     * @return every drift at once
-     * @throws ClusterObservationException if no broker answers
+     * @param policy the declared policy
+     * @return all differences
+     * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public AccessReport observe(AccessPolicy policy) {
@@ -158,13 +156,13 @@ public final class AccessReconciler {
     }
 
     /**
-     * Reads the access to the cluster and plans what {@link #apply(AccessChanges)} would do. Changes nothing in it.
+     * Reads the cluster's ACLs, quotas and users and plans what {@link #apply(AccessChanges)} would do. Changes nothing.
      *
-     * @param policy what is declared
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes
-     * @return the changes, to be shown to somebody and applied
-     * @throws ClusterObservationException if no broker answers
+     * @param policy the declared policy
+     * @param mode the allowed changes
+     * @param consents the accepted risks
+     * @return the changes, to review and apply
+     * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public AccessChanges plan(AccessPolicy policy, Mode mode, Set<AccessConsent> consents) {
@@ -172,11 +170,11 @@ public final class AccessReconciler {
     }
 
     /**
-     * Explains a plan, as the check of a pull request. Brokers validate its quotas if the principal may change them; otherwise the
-     * step says so. Changes nothing in the cluster.
+     * Explains a plan, for use as a pull request check. Brokers validate its quotas if the principal may change them; otherwise the step
+     * says so. Changes nothing in the cluster.
      *
      * @param report what {@link #observe(AccessPolicy)} returned
-     * @param mode how much may be changed
+     * @param mode the allowed changes
      * @param consents the accepted risks
      * @return an entry for each difference, which is {@code FAILED} if brokers would reject its step
      */
@@ -186,14 +184,14 @@ public final class AccessReconciler {
     }
 
     /**
-     * Reads the access to the cluster, changes what may be changed, and reads again.
+     * Reads the cluster's ACLs, quotas and users, applies the allowed changes, and reads them again.
      *
-     * @param policy what is declared
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes
-     * @return what was found, done and left
-     * @throws ClusterObservationException if no broker answers
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; what was changed stays
+     * @param policy the declared policy
+     * @param mode the allowed changes
+     * @param consents the accepted risks
+     * @return the drifts found, the changes made and the remaining drifts
+     * @throws ClusterObservationException if no broker responds
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      */
     public AccessResult apply(AccessPolicy policy, Mode mode, Set<AccessConsent> consents) {
         AccessReport before = observe(policy);
@@ -203,14 +201,13 @@ public final class AccessReconciler {
     }
 
     /**
-     * Makes changes that were planned before, perhaps by somebody else and looked at by a person. Then it waits until they are seen,
-     * at most 10 s.
+     * Applies changes that were planned earlier, for example after a review, and waits up to 10 s until brokers report them.
      *
-     * @param changes what was planned
-     * @return what became of each step, in their order
-     * @throws ClusterObservationException if no broker answers
+     * @param changes the planned changes
+     * @return the result of each step, in order
+     * @throws ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if they were planned for another cluster
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; what was changed stays
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      * @deprecated ignores what the plan left out; use {@link #applyPlan}
      */
     @Deprecated
@@ -296,13 +293,13 @@ public final class AccessReconciler {
         }
     }
 
-    /** {@return who applies the changes} */
+    /** {@return the principal that applies the changes} */
     public Caller caller() {
         return caller;
     }
 
     /**
-     * Returns the same for somebody who is known, so that no change takes the control of the cluster from them.
+     * Returns a copy that knows the calling principal, so that no change locks it out of the cluster.
      *
      * @param who the principal that the client logs in as
      * @return the reconciler

@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What was found, what was changed, and what is left.
+ * The result of a reconciliation: the drifts found, the changes made and the remaining drifts.
  *
- * @param before every drift before
- * @param changes what was planned
- * @param results what became of each step, in the order of the steps
- * @param after every drift that is left, read again from the cluster
+ * @param before the drifts before the changes
+ * @param changes the planned changes
+ * @param results the result of each step, in order
+ * @param after the remaining drifts, read again from the cluster
  */
 public record AccessResult(
         AccessReport before, AccessChanges changes, List<AccessStepResult> results, AccessReport after)
@@ -39,15 +39,15 @@ public record AccessResult(
         results = List.copyOf(results);
     }
 
-    /** {@return whether nothing is left to do} */
+    /** {@return whether the cluster now matches the policy} */
     public boolean isAsDeclared() {
         return after.isAsDeclared();
     }
 
     /**
-     * Says for each difference what has become of it. Differences that appeared meanwhile are among them.
+     * Reports the outcome for each difference. Includes differences that appeared during the run.
      *
-     * @return an entry for each, for a {@link PlanReport}
+     * @return an entry for each difference, for a {@link PlanReport}
      */
     public List<PlanReport.Entry> explain() {
         Map<AccessStep, Decision> outcomes = new HashMap<>();
@@ -63,7 +63,7 @@ public record AccessResult(
         return all;
     }
 
-    /** {@return what was done, and what is left, for people} */
+    /** {@return a human-readable summary of the changes made and the remaining drifts} */
     @Override
     public String describe() {
         String done = results.isEmpty()

@@ -9,32 +9,32 @@ import io.quorate.result.OperationResult;
  * The result of one step.
  *
  * @param step the step
- * @param outcome how it ended
- * @param detail what the brokers said, or what was seen
+ * @param outcome the outcome
+ * @param detail the broker's error message, or the observed state
  */
 public record AccessStepResult(AccessStep step, Outcome outcome, String detail) implements OperationResult {
-    /** How a step ended. */
+    /** The outcome of a step. */
     public enum Outcome {
-        /** Done. */
+        /** Applied. */
         DONE,
-        /** Somebody else has done it since it was planned. */
+        /** Another client made the change after it was planned. */
         DONE_BY_ANOTHER,
-        /** Not done: what it was planned from has changed, or it would lock the caller out by now. */
+        /** Not applied: the state has changed since planning, or the step would now lock the caller out. */
         REFUSED_STALE,
-        /** Not done: the brokers refuse it. */
+        /** Not applied: the brokers rejected the change. */
         REFUSED_BY_BROKER,
-        /** Not done: the principal may not. */
+        /** Not applied: the principal is not authorized. */
         DENIED,
-        /** Perhaps done: nobody answered in time. */
+        /** Outcome unknown: no broker responded in time. */
         UNREACHABLE
     }
 
-    /** {@return whether the cluster is as the step wanted it} */
+    /** {@return whether the change is in effect, regardless of which client made it} */
     public boolean isDone() {
         return outcome == Outcome.DONE || outcome == Outcome.DONE_BY_ANOTHER;
     }
 
-    /** {@return the result for people} */
+    /** {@return a human-readable description of the result} */
     @Override
     public String describe() {
         return Reasons.from(outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")"), detail);

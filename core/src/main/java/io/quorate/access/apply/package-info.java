@@ -1,4 +1,4 @@
-/** Reads the access to a cluster, compares it with what is declared, and changes it as far as you allow. */
+/** Reads a cluster's ACLs, quotas and SCRAM users, compares them with a policy, and applies the changes that you allow. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.access.apply;
