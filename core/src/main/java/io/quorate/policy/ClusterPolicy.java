@@ -5,14 +5,14 @@ import io.quorate.access.AccessPolicy;
 import io.quorate.topic.TopicPolicies;
 
 /**
- * What is declared about a cluster: its topics, and who may use them. {@code ClusterPolicyFile} reads it from one file or several,
+ * The declared state of a cluster: topics, ACLs, quotas and users. {@code ClusterPolicyFile} reads it from one or more files, and
  * {@code Quorate.policy()} compares it with a cluster.
  *
- * @param topics what the topics should be like
- * @param access who may do what, and how much of it; names that it owns are owned of topics, too
+ * @param topics the declared topics
+ * @param access the declared ACLs, quotas and users; its owned names also apply to topics
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
-    /** Makes the policies of topics {@linkplain TopicPolicies#exactFor exact} for what is owned. */
+    /** Makes the topic policies {@linkplain TopicPolicies#exactFor exact} for the owned names. */
     public ClusterPolicy {
         topics = topics.exactFor(access.owned());
     }

@@ -17,10 +17,10 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * The planned changes of a cluster, and the differences that stay, with the reasons.
+ * The planned changes to a cluster, and the differences that will not be fixed, with the reasons.
  *
- * @param topics of its topics; they are made first
- * @param access of who may use them
+ * @param topics the topic changes, which are applied first
+ * @param access the ACL and quota changes
  */
 public record PolicyChanges(TopicChanges topics, AccessChanges access) implements Plan {
     /** {@return whether nothing will be changed} */
@@ -29,16 +29,16 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
     }
 
     /**
-     * Says for each difference what becomes of it, why, and at which risk.
+     * Reports the planned action, the reason and the risk for each difference.
      *
-     * @param report what the changes were planned from
-     * @return the same for people and for pipelines
+     * @param report the report that the changes were planned from
+     * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain(PolicyReport report) {
         return topics.explain(report.topics()).with("access", access.explain(report.access(), Map.of()));
     }
 
-    /** {@return the changes for people; a line for each step, and one for each violation that stays} */
+    /** {@return a human-readable plan, with a line for each step and for each violation that is not fixed} */
     @Override
     public String describe() {
         boolean noTopics = topics.steps().isEmpty() && topics.leftOut().isEmpty();

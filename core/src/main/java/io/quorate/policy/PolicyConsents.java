@@ -12,10 +12,10 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The risks that you accept, each for one topic or for the access of one principal or entity.
+ * The risks that you accept, each for one topic, principal or quota entity.
  *
- * @param topics for topics
- * @param access for access
+ * @param topics the consents for topic changes
+ * @param access the consents for ACL and quota changes
  */
 public record PolicyConsents(Set<TopicConsent> topics, Set<AccessConsent> access) {
     /** Copies the sets. */
@@ -24,18 +24,18 @@ public record PolicyConsents(Set<TopicConsent> topics, Set<AccessConsent> access
         access = Set.copyOf(access);
     }
 
-    /** {@return no consent} */
+    /** {@return an instance that accepts no risks} */
     public static PolicyConsents none() {
         return new PolicyConsents(Set.of(), Set.of());
     }
 
     /**
-     * Reads consents as people write them.
+     * Parses consents from their text form.
      *
-     * @param texts each {@code SUBJECT=RISK} with the subject as it stands in the report, for example {@code orders=ORDERING} or
+     * @param texts each {@code SUBJECT=RISK} with the subject as it appears in the report, for example {@code orders=ORDERING} or
      *     {@code User:shop=UNKNOWN_OWNER}
      * @return the consents
-     * @throws IllegalArgumentException if one is not like that, or a risk is none that somebody can consent to
+     * @throws IllegalArgumentException if an entry is malformed, or names a risk that cannot be consented to
      */
     public static PolicyConsents parse(Collection<String> texts) {
         Set<TopicConsent> topics = new HashSet<>();

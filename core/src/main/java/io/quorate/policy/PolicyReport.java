@@ -5,10 +5,10 @@ import io.quorate.access.AccessReport;
 import io.quorate.topic.TopicReport;
 
 /**
- * Every difference between a cluster and what is declared.
+ * All differences between a cluster and its policy.
  *
- * @param topics of its topics
- * @param access of who may use them
+ * @param topics the differences in topics
+ * @param access the differences in ACLs, quotas and users
  */
 public record PolicyReport(TopicReport topics, AccessReport access) {
     /** {@return whether there is no violation} */
@@ -16,7 +16,7 @@ public record PolicyReport(TopicReport topics, AccessReport access) {
         return topics.isAsDeclared() && access.isAsDeclared();
     }
 
-    /** {@return the report for people} */
+    /** {@return a human-readable report} */
     public String describe() {
         return topics.describe() + "\n" + access.describe();
     }

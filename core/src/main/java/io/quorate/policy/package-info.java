@@ -1,4 +1,4 @@
-/** Everything that is declared about a cluster, as one value. */
+/** The cluster policy, which combines the declared topics, ACLs, quotas and users in one value. */
 @NullMarked
 package io.quorate.policy;
 

@@ -21,8 +21,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Compares a cluster with everything that is declared about it, and changes it as far as you allow: topics first, then who may use
- * them.
+ * Compares a cluster with its policy and applies the changes that you allow: topics first, then ACLs and quotas.
  *
  * <pre>{@code
  * PolicyReconciler reconciler = quorate.policy();
@@ -31,7 +30,7 @@ import java.util.stream.Stream;
  * reconciler.applyPlan(changes).requireSuccess();
  * }</pre>
  *
- * <p>It is a {@link TopicReconciler} and an {@link AccessReconciler} in one. Thread-safe.
+ * <p>Combines a {@link TopicReconciler} and an {@link AccessReconciler}. Thread-safe.
  */
 public final class PolicyReconciler {
     private final TopicReconciler topics;
@@ -45,16 +44,16 @@ public final class PolicyReconciler {
     /**
      * Returns a reconciler.
      *
-     * @param topics what changes topics
-     * @param access what changes access; it knows who calls
-     * @return both in one
+     * @param topics the reconciler for topics
+     * @param access the reconciler for ACLs and quotas, which also identifies the caller
+     * @return a reconciler that combines both
      */
     public static PolicyReconciler of(TopicReconciler topics, AccessReconciler access) {
         return new PolicyReconciler(topics, access);
     }
 
     /**
-     * Returns the same for somebody who is known, so that no change takes the control of the cluster from them.
+     * Returns a copy that knows the calling principal, so that no change locks it out of the cluster.
      *
      * @param who the principal that the client logs in as
      * @return the reconciler
@@ -64,11 +63,11 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Reads the cluster and compares it with what is declared. Changes nothing in it.
+     * Reads the cluster and compares it with the policy. Changes nothing.
      *
-     * @param policy what is declared
-     * @return every drift at once
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param policy the declared policy
+     * @return all differences
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the policy is for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -77,13 +76,13 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Reads the cluster and plans what {@link #apply(PolicyChanges)} would do. Changes nothing in it.
+     * Reads the cluster and plans what {@link #apply(PolicyChanges)} would do. Changes nothing.
      *
-     * @param policy what is declared
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes
-     * @return the changes, to be shown to somebody and applied
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param policy the declared policy
+     * @param mode the allowed changes
+     * @param consents the accepted risks
+     * @return the changes, to review and apply
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the policy is for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -92,11 +91,11 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Plans from what was read before, and leaves out what brokers would reject. Changes nothing in the cluster.
+     * Plans from an earlier report, and omits steps that brokers would reject. Changes nothing in the cluster.
      *
      * @param report what {@link #observe} returned
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes
+     * @param mode the allowed changes
+     * @param consents the accepted risks
      * @return the changes; {@link PolicyChanges#explain} says why each is made
      */
     public PolicyChanges plan(PolicyReport report, Mode mode, PolicyConsents consents) {
@@ -106,14 +105,14 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Explains what {@link #plan(PolicyReport, Mode, PolicyConsents)} plans, as the check of a pull request. Brokers validate the steps
-     * for topics and quotas if the principal may make them. Otherwise Apache Kafka's rules are checked locally, and the step says so. Changes nothing in the
-     * cluster.
+     * Explains what {@link #plan(PolicyReport, Mode, PolicyConsents)} plans, for use as a pull request check. Brokers validate the steps
+     * for topics and quotas if the principal may make them. Otherwise Apache Kafka's rules are checked locally, and the step says so.
+     * Changes nothing in the cluster.
      *
      * @param report what {@link #observe} returned
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes
-     * @return the plan for people and for pipelines; its exit code is 1 if brokers would reject a step
+     * @param mode the allowed changes
+     * @param consents the accepted risks
+     * @return the plan report, as text or JSON; its exit code is 1 if brokers would reject a step
      */
     public PlanReport check(PolicyReport report, Mode mode, PolicyConsents consents) {
         return topics.check(report.topics(), mode, consents.topics().toArray(TopicConsent[]::new))
@@ -121,15 +120,15 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Reads the cluster, changes what may be changed, and reads again.
+     * Reads the cluster, applies the allowed changes, and reads it again.
      *
-     * @param policy what is declared
-     * @param mode how much may be changed
-     * @param consents the risks that somebody takes
-     * @return what was found, done and left
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param policy the declared policy
+     * @param mode the allowed changes
+     * @param consents the accepted risks
+     * @return the drifts found, the changes made and the remaining drifts
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the policy is for another cluster
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; what was changed stays
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      */
     public PolicyResult apply(ClusterPolicy policy, Mode mode, PolicyConsents consents) {
         ReconcileResult ofTopics =
@@ -139,13 +138,13 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Makes changes that were planned before, perhaps by somebody else and looked at by a person.
+     * Applies changes that were planned earlier, for example after a review.
      *
-     * @param changes what was planned
-     * @return what became of each step
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @param changes the planned changes
+     * @return the result of each step
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if they were planned for another cluster
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; what was changed stays
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      * @deprecated ignores what the plan left out; use {@link #applyPlan}
      */
     @Deprecated
@@ -154,7 +153,7 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Applies changes that were planned earlier: first those of topics, then those of access.
+     * Applies changes that were planned earlier: topics first, then ACLs and quotas.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan left no violation out
@@ -172,10 +171,10 @@ public final class PolicyReconciler {
     }
 
     /**
-     * What became of planned changes.
+     * The results of applying planned changes.
      *
-     * @param topics of each step for a topic, in their order
-     * @param access of each step for access, in their order
+     * @param topics the result of each topic step, in order
+     * @param access the result of each ACL or quota step, in order
      */
     public record Applied(List<StepResult> topics, List<AccessStepResult> access) implements OperationResult {
         /** Copies the lists. */

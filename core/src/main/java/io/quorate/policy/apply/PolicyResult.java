@@ -10,23 +10,23 @@ import io.quorate.topic.PlanReport;
 import io.quorate.topic.apply.ReconcileResult;
 
 /**
- * What was found, what was changed, and what is left.
+ * The result of a reconciliation: the drifts found, the changes made and the remaining drifts.
  *
- * @param topics of the topics
- * @param access of who may use them
+ * @param topics the result for topics
+ * @param access the result for ACLs, quotas and users
  */
 public record PolicyResult(ReconcileResult topics, AccessResult access) implements OperationResult {
-    /** {@return whether nothing is left to do} */
+    /** {@return whether the cluster now matches the policy} */
     public boolean isAsDeclared() {
         return topics.isAsDeclared() && access.isAsDeclared();
     }
 
-    /** {@return what has become of each difference, for people and for pipelines} */
+    /** {@return a report of the outcome for each difference, as text or JSON} */
     public PlanReport explain() {
         return topics.explain().with("access", access.explain());
     }
 
-    /** {@return what was done, and what is left, for people} */
+    /** {@return a human-readable summary of the changes made and the remaining drifts} */
     @Override
     public String describe() {
         return Reasons.concat(topics.describe(), "\n", access.describe());

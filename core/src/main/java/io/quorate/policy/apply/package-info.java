@@ -1,4 +1,4 @@
-/** Compares a cluster with everything that is declared about it, and brings it nearer to that. */
+/** Compares a cluster with its declared policy, and reconciles the differences. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.policy.apply;
