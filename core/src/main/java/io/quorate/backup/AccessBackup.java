@@ -13,8 +13,8 @@ import org.apache.kafka.common.acl.AclBinding;
  *
  * @param acls the ACLs; unavailable ({@link Gap.Kind#UNSUPPORTED}) if the cluster has no authorizer
  * @param quotas the client quotas
- * @param scramUsers by user name, the number of iterations by mechanism, for example {@code SCRAM-SHA-256 -> 4096}; no
- *     broker tells a password, salt or key, so users must get new passwords after a restore
+ * @param scramUsers by user name, the number of iterations by mechanism, for example {@code SCRAM-SHA-256 -> 4096}; brokers never expose
+ *     passwords, salts or keys, so users must get new passwords after a restore
  */
 public record AccessBackup(
         Observed<List<AclBinding>> acls,
@@ -37,7 +37,7 @@ public record AccessBackup(
         scramUsers = Sections.map(scramUsers, all -> Sections.values(all, Sections::sorted));
     }
 
-    /** {@return one of a cluster that nobody has asked about its access} */
+    /** {@return an instance whose sections are all marked as not requested} */
     public static AccessBackup notAsked() {
         return new AccessBackup(
                 Observed.unavailable(Sections.notAsked("acls")),

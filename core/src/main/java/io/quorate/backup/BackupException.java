@@ -33,7 +33,7 @@ public final class BackupException extends KafkaOperationException {
                 cause);
     }
 
-    /** {@return which file} */
+    /** {@return the backup file} */
     public Path file() {
         return file;
     }

@@ -51,7 +51,7 @@ public record ClusterBackup(
         Map<ConfigScope, Observed<Map<String, ConfigBackup>>> configs,
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
-    /** What a backup never contains. Each file repeats this list. */
+    /** What a backup omits. Each file repeats this list, but does not list share and Streams groups if it contains them. */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",
             "internal topics",
@@ -111,7 +111,7 @@ public record ClusterBackup(
      * Returns the dynamic configs of one resource type.
      *
      * @param scope topics, brokers, groups or subscriptions
-     * @return by resource name; resources without dynamic configs may be omitted
+     * @return the configs by resource name; resources without dynamic configs may be omitted
      */
     public Observed<Map<String, ConfigBackup>> configs(ConfigScope scope) {
         return Objects.requireNonNull(configs.get(scope));

@@ -10,13 +10,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What was set dynamically on one topic, broker, group or subscription; nothing that is inherited or written in a file.
+ * The dynamic configs of one topic, broker, group or client metrics subscription. Inherited and static configs are excluded.
  *
- * @param values by key, in alphabetical order
- * @param redacted the keys of sensitive values that are set; no broker tells the values
+ * @param values the config values, sorted by key
+ * @param redacted the keys of the sensitive configs that are set; brokers do not expose their values
  */
 public record ConfigBackup(Map<String, String> values, Set<String> redacted) {
-    /** Nothing is set. */
+    /** An instance with no configs. */
     public static final ConfigBackup NONE = new ConfigBackup(Map.of(), Set.of());
 
     /** What the replication of an ongoing reassignment needs is no setting of somebody's, and is not kept. */
@@ -27,7 +27,7 @@ public record ConfigBackup(Map<String, String> values, Set<String> redacted) {
             "follower.replication.throttled.rate",
             "replica.alter.log.dirs.io.max.bytes.per.second");
 
-    /** Copies both, sorted, without throttles of reassignments. */
+    /** Makes sorted copies, and drops reassignment throttle configs. */
     public ConfigBackup {
         values = Collections.unmodifiableMap(values.entrySet().stream()
                 .filter(entry -> !THROTTLES.contains(entry.getKey()))
@@ -37,20 +37,16 @@ public record ConfigBackup(Map<String, String> values, Set<String> redacted) {
     }
 
     /**
-     * Values of which none is sensitive.
+     * Creates an instance without sensitive configs.
      *
-     * @param values by key
+     * @param values the config values, by key
      * @return the configs
      */
     public static ConfigBackup of(Map<String, String> values) {
         return new ConfigBackup(values, Set.of());
     }
 
-    /**
-     * Tells whether nothing is set.
-     *
-     * @return {@code true} if there is neither a value nor a redacted one
-     */
+    /** {@return whether there are no configs, including redacted ones} */
     public boolean isEmpty() {
         return values.isEmpty() && redacted.isEmpty();
     }

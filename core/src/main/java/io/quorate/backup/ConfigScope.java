@@ -5,21 +5,21 @@ import io.quorate.internal.ClientFeature;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The kinds of things that have dynamic configs.
+ * The resource types that have dynamic configs.
  *
  * <p>Later releases may add constants.
  */
 public enum ConfigScope {
     /** Topics, by name. */
     TOPIC("TOPIC", "topicConfigs", "topic"),
-    /** Brokers, by node id; {@link #EVERY_BROKER} stands for what is set for all of them. */
+    /** Brokers, by node id; {@link #EVERY_BROKER} denotes the cluster-wide defaults. */
     BROKER("BROKER", "brokerConfigs", "broker"),
-    /** Groups, by group id. Needs Kafka 3.8, and 4.1 for groups that are not there (KIP-1142); and kafka-clients 4.0. */
+    /** Groups, by group id. Needs Kafka 3.8, and 4.1 for groups that do not exist (KIP-1142); and kafka-clients 4.0. */
     GROUP("GROUP", "groupConfigs", "group"),
-    /** Subscriptions to metrics of clients (KIP-714), by name. Needs Kafka 3.7. */
+    /** Client metrics subscriptions (KIP-714), by name. Needs Kafka 3.7. */
     CLIENT_METRICS("CLIENT_METRICS", "clientMetricsConfigs", "client metrics subscription");
 
-    /** The name, among brokers, of the cluster-wide defaults. */
+    /** The broker name that denotes the cluster-wide defaults. */
     public static final String EVERY_BROKER = "<default>";
 
     /** By name: old clients do not have all of them. */
@@ -35,9 +35,9 @@ public enum ConfigScope {
     }
 
     /**
-     * Returns what Kafka calls it.
+     * Returns the Kafka config resource for a name in this scope.
      *
-     * @param name the name here
+     * @param name the resource name in the backup
      * @return the resource that configs are read from and written to
      * @throws IllegalStateException for groups, if kafka-clients is older than 4.0
      */
@@ -50,9 +50,9 @@ public enum ConfigScope {
     }
 
     /**
-     * Returns what it is for people.
+     * Returns a human-readable label for the configs of a resource.
      *
-     * @param name the name here
+     * @param name the resource name in the backup
      * @return for example {@code configs of broker 1}
      */
     public String subject(String name) {

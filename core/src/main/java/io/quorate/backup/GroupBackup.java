@@ -17,11 +17,10 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The committed offsets of a consumer group.
  *
- * @param typeName its type as Kafka spells it, for example {@code Classic} or {@code Consumer}; kept as it is, so that a
- *     backup loses nothing when it is read by a kafka-clients that does not know the type
- * @param phase whether it was empty or stable when it was read; the offsets of a group that is not empty move on while they
- *     are read
- * @param offsets its commits, by topic and partition
+ * @param typeName Kafka's name of the group type, for example {@code Classic} or {@code Consumer}; stored verbatim, so that it is preserved
+ *     when the backup is read with a kafka-clients version that does not know the type
+ * @param phase the group state when it was read, such as empty or stable; the offsets of a non-empty group may advance during the read
+ * @param offsets the committed offsets, by topic and partition
  */
 public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicPartition, OffsetBackup>> offsets) {
     /** Copies the offsets, sorted. */
@@ -30,22 +29,22 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
     }
 
     /**
-     * Describes a group of a type that this kafka-clients knows.
+     * Creates the backup of a group whose type this kafka-clients version knows.
      *
      * @param type classic or consumer
-     * @param phase whether it was empty or stable when it was read
-     * @param offsets its commits
+     * @param phase the group state when it was read, such as empty or stable
+     * @param offsets the committed offsets
      */
     public GroupBackup(GroupType type, GroupPhase phase, Observed<Map<TopicPartition, OffsetBackup>> offsets) {
         this(type.toString(), phase, offsets);
     }
 
     /**
-     * Describes a group by Kafka's own type of state.
+     * Creates the backup of a group from Kafka's {@code GroupState}.
      *
      * @param type classic or consumer
      * @param state its state when it was read
-     * @param offsets its commits
+     * @param offsets the committed offsets
      * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
      */
     @Deprecated
@@ -63,7 +62,7 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
     }
 
     /**
-     * Returns the state as Kafka's own type.
+     * Returns the state as Kafka's {@code GroupState}.
      *
      * @return the state
      * @deprecated use {@link #phase()}: kafka-clients before 4.0 has no such type, and then this fails
@@ -74,17 +73,17 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
     }
 
     /**
-     * Returns the commits alone, for example for {@link io.quorate.group.ResetTarget#fromBackup}.
+     * Returns only the committed offsets, for example for {@link io.quorate.group.ResetTarget#fromBackup}.
      *
-     * @return the commits, by topic and partition
+     * @return the offsets, by topic and partition
      */
     public Observed<Map<TopicPartition, CommittedOffset>> commits() {
         return Sections.map(offsets, all -> Sections.values(all, ByPartition.ORDER, OffsetBackup::commit));
     }
 
     /**
-     * Returns where the group had no commit, in topics that it had commits in. It begins there where {@code auto.offset.reset} of its
-     * clients says, before and after a restore.
+     * Returns the partitions without a committed offset, in topics where the group has committed offsets. In these partitions, the
+     * consumers' {@code auto.offset.reset} determines the start position, both before and after a restore.
      *
      * @param topics the topics of the same backup
      * @return the partitions, in order

@@ -2,14 +2,14 @@
 package io.quorate.backup;
 
 /**
- * Where the log of a partition began and ended.
+ * The offset range of a partition's log.
  *
- * @param start the first offset that was kept
- * @param end the offset that the next record would get
+ * @param start the log start offset
+ * @param end the log end offset, which the next record would get
  */
 public record LogRange(long start, long end) {
     /**
-     * Tells whether a group can continue at an offset.
+     * Returns whether a group can resume at an offset.
      *
      * @param offset the next offset to read
      * @return {@code true} if it is in the log, or just after its last record

@@ -6,22 +6,21 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The committed offset of a group in one partition, and which record it pointed to. An offset alone means nothing on
- * another cluster, or in a topic that was created again; the time of the record does.
+ * A group's committed offset in one partition, with the timestamp of the record that it pointed to. Unlike the offset, the timestamp
+ * remains meaningful on another cluster or in a recreated topic.
  *
- * @param commit the commit
- * @param recordTime the highest timestamp of the records up to the one at the offset, which is that record's own wherever
- *     timestamps do not go back; of the last record if the offset is the end of the log. The first record that is not older
- *     is never after the one at the offset, so going on there repeats records rather than skip some. Empty if the log had no
- *     records, the offset was not in it, or nobody asked
- * @param log the log when the commit was read; empty if nobody asked
+ * @param commit the committed offset
+ * @param recordTime the highest timestamp up to and including the record at the offset (the last record, if the offset is the log end). If
+ *     timestamps never decrease, this is that record's own timestamp. A lookup by this timestamp never lands after that record, so resuming
+ *     there may repeat records but skips none. Empty if the log was empty, the offset was out of range, or timestamps were not requested
+ * @param log the log's offset range when the committed offset was read; empty if not requested
  */
 public record OffsetBackup(CommittedOffset commit, Optional<Instant> recordTime, Optional<LogRange> log) {
     /**
-     * A commit about whose record nothing is known.
+     * Creates an instance without a record timestamp or log range.
      *
-     * @param commit the commit
-     * @return the commit alone
+     * @param commit the committed offset
+     * @return the new instance
      */
     public static OffsetBackup of(CommittedOffset commit) {
         return new OffsetBackup(commit, Optional.empty(), Optional.empty());

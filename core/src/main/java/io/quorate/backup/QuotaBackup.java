@@ -12,23 +12,23 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 /**
  * The quotas of one entity.
  *
- * @param entity the name by entity type, for example {@code user -> alice}; empty for the default of the type
+ * @param entity the name by entity type, for example {@code user -> alice}; an empty name denotes the default entity
  * @param limits the limit by key, for example {@code producer_byte_rate -> 1048576.0}
  */
 public record QuotaBackup(Map<String, Optional<String>> entity, Map<String, Double> limits) {
     /** By entity: the order in the document. */
     static final Comparator<QuotaBackup> ORDER = Comparator.comparing(QuotaBackup::subject);
 
-    /** Copies both, sorted. */
+    /** Copies both maps, sorted. */
     public QuotaBackup {
         entity = Collections.unmodifiableMap(new TreeMap<>(entity));
         limits = Collections.unmodifiableMap(new TreeMap<>(limits));
     }
 
     /**
-     * Takes over what Kafka describes.
+     * Creates an instance from quotas as the Admin API describes them.
      *
-     * @param entity whose they are
+     * @param entity the quota entity
      * @param limits the limit by key
      * @return the quotas
      */
@@ -38,7 +38,7 @@ public record QuotaBackup(Map<String, Optional<String>> entity, Map<String, Doub
         return new QuotaBackup(names, limits);
     }
 
-    /** {@return whose quotas they are, for Kafka} */
+    /** {@return the entity as a Kafka {@code ClientQuotaEntity}} */
     public ClientQuotaEntity kafkaEntity() {
         Map<String, String> names = new TreeMap<>();
         // Kafka's default entity is a null, which Map.of and collectors refuse.
@@ -46,11 +46,7 @@ public record QuotaBackup(Map<String, Optional<String>> entity, Map<String, Doub
         return new ClientQuotaEntity(names);
     }
 
-    /**
-     * Returns whose quotas they are, for people.
-     *
-     * @return for example {@code quota of client-id app, user <default>}
-     */
+    /** {@return a human-readable label for the entity, for example {@code quota of client-id app, user <default>}} */
     public String subject() {
         return entity.entrySet().stream()
                 .map(entry -> entry.getKey() + " "

@@ -5,7 +5,7 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What is needed to create a topic again, and to recognize it later.
+ * The id and replica assignment of a topic, used to recreate it and to identify it later.
  *
  * @param id the topic's id
  * @param replicas the replicas of each partition, the preferred leader first

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a cluster knows beside its records (topics, configs, committed offsets, ACLs, quotas), as one document that can
- * be kept under version control.
+ * Backups of cluster metadata (topics, configs, committed offsets, ACLs and quotas, but no records), as one document that can be kept under
+ * version control.
  */
 @NullMarked
 package io.quorate.backup;

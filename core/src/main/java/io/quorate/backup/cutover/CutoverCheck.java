@@ -15,17 +15,18 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether clients can move from one cluster to another that was filled by mirroring. It makes no requests: read both clusters first, with {@code CutoverObserver}. What could not be read never counts as passed.
+ * Decides whether clients can cut over from a source cluster to its mirror. It makes no requests: read both clusters first, with
+ * {@code CutoverObserver}. Data that could not be read never counts as passed.
  *
- * <p>Timestamps tell where a group continues, so those of a partition must not go backwards by more than the budget; where
- * records can be counted, they are counted too. Immutable and thread-safe.
+ * <p>Group positions are compared by record timestamp, so timestamps in a partition must not go backwards by more than the
+ * {@linkplain Builder#repeatBudget repeat budget}. Record counts are also compared where possible. Immutable and thread-safe.
  */
 public final class CutoverCheck {
-    /** What MirrorMaker 2 does not copy by itself, or what a move means to change. */
+    /** The topic configs ignored by default: MirrorMaker 2 does not replicate them, or a migration changes them on purpose. */
     public static final Set<String> MAY_DIFFER = Set.of(
             "min.insync.replicas", "leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
-    /** Topic configs that are compared wherever they come from: they decide about which records are taken and kept. */
+    /** The topic configs that are compared even if inherited, because they determine which records are accepted and retained. */
     public static final Set<String> COMPARED_CONFIGS = Set.of(
             "cleanup.policy",
             "compression.type",
@@ -53,7 +54,7 @@ public final class CutoverCheck {
     /**
      * Returns a builder.
      *
-     * @param mapping what topics are called at the target
+     * @param mapping the mapping from source to target topic names
      * @return the builder
      */
     public static Builder builder(TopicMapping mapping) {
@@ -61,11 +62,11 @@ public final class CutoverCheck {
     }
 
     /**
-     * Compares the two clusters. Pure.
+     * Compares the two clusters. Has no side effects.
      *
-     * @param source the cluster that is left
-     * @param target the cluster that is moved to
-     * @param rollback the commits of the source, as they are kept for the way back; or empty if nobody has saved them
+     * @param source the observed source cluster
+     * @param target the observed target cluster
+     * @param rollback a backup of the source's committed offsets, kept for a rollback; empty if there is none
      * @return an item for every rule
      * @throws IllegalArgumentException if both are the same cluster
      */
@@ -119,7 +120,7 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets which topics of the source move. If not set, all but Kafka's own and those of mirrors.
+         * Selects the source topics to migrate. Default: all except the internal topics of Kafka and MirrorMaker.
          *
          * @param which selects topics by their name at the source
          * @return this builder
@@ -130,7 +131,7 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets which groups of the source move. If not set, all that have commits in the topics.
+         * Selects the source groups to migrate. Default: all with committed offsets in the selected topics.
          *
          * @param which selects groups by their id
          * @return this builder
@@ -143,7 +144,7 @@ public final class CutoverCheck {
         /**
          * Sets which topic configs are not compared. If not set, {@link #MAY_DIFFER}.
          *
-         * @param keys spelled as Kafka spells them; instead of the default, not beside it
+         * @param keys the Kafka config names; they replace the default set
          * @return this builder
          */
         public Builder configsThatMayDiffer(Set<String> keys) {
@@ -152,10 +153,10 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets which topics have been written to by transactions: their offsets do not count records. If not set, only those
-         * whose log ends with the marker of a transaction are known.
+         * Declares the topics with transactional writes, for which offset differences are not record counts. By default, only topics whose
+         * log ends with a transaction marker are detected.
          *
-         * @param names at the source
+         * @param names the topic names on the source
          * @return this builder
          */
         public Builder transactionalTopics(Set<String> names) {
@@ -164,7 +165,7 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets whose ACLs are not compared, for example those of MirrorMaker itself. If not set, nobody's.
+         * Sets the principals whose ACLs are not compared, for example MirrorMaker's own. Default: none.
          *
          * @param principals such as {@code User:mirror-maker}
          * @return this builder
@@ -177,9 +178,9 @@ public final class CutoverCheck {
         /**
          * Sets how long the source's end offsets must stay unchanged before its producers count as stopped. If not set, 5 s.
          *
-         * @param least more than zero
+         * @param least the minimum duration; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder stableFor(Duration least) {
             this.stableFor = Durations.positive("stableFor", least);
@@ -190,9 +191,9 @@ public final class CutoverCheck {
          * Sets how far behind its source position a group may resume on the target, measured by record timestamps. The group reads
          * those records twice. If not set, 1 minute.
          *
-         * @param most more than zero
+         * @param most the maximum duration; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder repeatBudget(Duration most) {
             this.repeatBudget = Durations.positive("repeatBudget", most);
@@ -200,11 +201,11 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets how old the saved commits of the source may be. If not set, 10 minutes.
+         * Sets the maximum age of the backup of the source's committed offsets. Default: 10 minutes.
          *
-         * @param most more than zero
+         * @param most the maximum duration; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder rollbackAge(Duration most) {
             this.rollbackAge = Durations.positive("rollbackAge", most);
@@ -212,8 +213,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Accepts that a rule cannot be known, for example {@link CutoverRule#ACLS_EQUAL} where no cluster has an authorizer. A rule
-         * that is seen to be broken stays broken. If not set, what is unknown holds clients back.
+         * Accepts that a rule cannot be verified, for example {@link CutoverRule#ACLS_EQUAL} if neither cluster has an authorizer. An
+         * observed violation still fails the rule. By default, an unverified rule blocks the cutover.
          *
          * @param rule the rule
          * @param reason why that is acceptable; the report prints it

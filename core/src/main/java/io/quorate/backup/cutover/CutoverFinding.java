@@ -4,9 +4,9 @@ package io.quorate.backup.cutover;
 import io.quorate.result.Finding;
 
 /**
- * One thing that is wrong, or that could not be read. In a report, it has the level of its {@link CutoverItem}.
+ * A violation of a cutover rule, or data that could not be read. In a report, it has the level of its {@link CutoverItem}.
  *
- * @param subject what it is about, for example {@code group billing in orders-3}
+ * @param subject the affected resource, for example {@code group billing in orders-3}
  * @param seen what was observed, with values
  * @param remedy what to do about it; starts with {@code Optional:} if the item is {@linkplain CutoverItem.Accepted accepted}
  */

@@ -11,25 +11,13 @@ public sealed interface CutoverItem extends Finding {
     /** {@return the rule} */
     CutoverRule rule();
 
-    /**
-     * Returns what was found.
-     *
-     * @return what is wrong and what could not be read; empty if and only if the rule was kept
-     */
+    /** {@return the violations and read failures; empty if and only if the rule passed} */
     List<CutoverFinding> findings();
 
-    /**
-     * Tells whether this item lets clients go over.
-     *
-     * @return {@code true} if the rule was kept, or if somebody has accepted that it cannot be known
-     */
+    /** {@return whether this item permits the cutover: the rule passed, or was accepted as unverifiable} */
     boolean isGreen();
 
-    /**
-     * Returns the item as text for people.
-     *
-     * @return a line, and one more for each finding
-     */
+    /** {@return human-readable text: a summary line, and a line for each finding} */
     String describe();
 
     @Override
@@ -59,10 +47,10 @@ public sealed interface CutoverItem extends Finding {
     }
 
     /**
-     * The rule is kept.
+     * The rule passed.
      *
      * @param rule the rule
-     * @param seen how that was seen
+     * @param seen the supporting observation
      */
     record Passed(CutoverRule rule, String seen) implements CutoverItem {
         @Override
@@ -82,10 +70,10 @@ public sealed interface CutoverItem extends Finding {
     }
 
     /**
-     * The rule is broken.
+     * The rule is violated.
      *
      * @param rule the rule
-     * @param findings what is wrong, then what could not be read beside it
+     * @param findings the violations, followed by any read failures
      */
     record Failed(CutoverRule rule, List<CutoverFinding> findings) implements CutoverItem {
         /** Copies the findings. */
@@ -105,7 +93,7 @@ public sealed interface CutoverItem extends Finding {
     }
 
     /**
-     * Nobody knows whether the rule is kept.
+     * The rule could not be verified.
      *
      * @param rule the rule
      * @param findings what could not be read
@@ -128,10 +116,10 @@ public sealed interface CutoverItem extends Finding {
     }
 
     /**
-     * Nobody knows whether the rule is kept, and somebody has said before that this may be so.
+     * The rule could not be verified, and the caller accepted that in advance.
      *
      * @param rule the rule
-     * @param reason why it may be so
+     * @param reason the caller's justification
      * @param findings what could not be read
      */
     record Accepted(CutoverRule rule, String reason, List<CutoverFinding> findings) implements CutoverItem {

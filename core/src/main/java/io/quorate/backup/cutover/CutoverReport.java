@@ -7,12 +7,12 @@ import java.util.NoSuchElementException;
 import java.util.stream.Collectors;
 
 /**
- * Whether clients can move, rule by rule.
+ * The result of a cutover check: whether clients can switch to the target cluster, rule by rule.
  *
- * @param sourceClusterId the cluster that is left
- * @param targetClusterId the cluster that is moved to
- * @param observedAt when the older of the two was read
- * @param items what came of each rule, in the order of the rules
+ * @param sourceClusterId the id of the source cluster
+ * @param targetClusterId the id of the target cluster
+ * @param observedAt the time of the earlier of the two observations
+ * @param items the result of each rule, in rule order
  */
 public record CutoverReport(
         String sourceClusterId, String targetClusterId, Instant observedAt, List<CutoverItem> items) {
@@ -21,17 +21,13 @@ public record CutoverReport(
         items = List.copyOf(items);
     }
 
-    /**
-     * Tells whether clients can go over.
-     *
-     * @return {@code true} if no rule is broken, and none unknown that nobody has accepted
-     */
+    /** {@return whether clients can cut over: every rule passed, or was accepted as unverifiable} */
     public boolean isGreen() {
         return items.stream().allMatch(CutoverItem::isGreen);
     }
 
     /**
-     * Finds what came of a rule.
+     * Returns the result of a rule.
      *
      * @param rule the rule
      * @return its item
@@ -43,20 +39,12 @@ public record CutoverReport(
                 .orElseThrow(() -> new NoSuchElementException("The report has no item for " + rule));
     }
 
-    /**
-     * Returns the rules that hold clients back.
-     *
-     * @return the items that are not green
-     */
+    /** {@return the items that block the cutover} */
     public List<CutoverItem> obstacles() {
         return items.stream().filter(item -> !item.isGreen()).toList();
     }
 
-    /**
-     * Returns the report as text for people.
-     *
-     * @return a heading, and each item
-     */
+    /** {@return a human-readable report: a heading, followed by each item} */
     public String describe() {
         return "Cut-over from " + sourceClusterId + " to " + targetClusterId + ", observed at " + observedAt + ": "
                 + (isGreen() ? "clients can switch to the target" : "do not switch clients yet") + "\n"

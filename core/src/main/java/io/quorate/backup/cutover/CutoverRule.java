@@ -2,43 +2,43 @@
 package io.quorate.backup.cutover;
 
 /**
- * What must be true before clients move to the target, in the order in which it is checked.
+ * The preconditions for switching clients to the target cluster, in the order in which they are checked.
  *
  * <p>Later releases may add constants.
  */
 public enum CutoverRule {
-    /** Nobody writes to the source any more. */
+    /** Producers have stopped writing to the source. */
     PRODUCERS_STOPPED("producers have stopped at the source", Consequence.RECORDS_LOST),
-    /** Everything that is in the source is in the target, too. */
+    /** All records on the source have been replicated to the target. */
     DRAINED("all records are replicated", Consequence.RECORDS_LOST),
-    /** Every topic is there with as many partitions. */
+    /** Every topic exists on the target with the same partition count. */
     PARTITIONS_EQUAL("topics have the same partitions", Consequence.RECORDS_LOST),
-    /** Topics are configured alike. */
+    /** Topic configs match on both clusters. */
     CONFIGS_EQUAL("topics have the same configs", Consequence.BEHAVIOUR_CHANGES),
-    /** The same principals may do the same. */
+    /** ACLs match on both clusters. */
     ACLS_EQUAL("ACLs are the same", Consequence.CLIENTS_REFUSED),
     /** Clients have the same quotas. */
     QUOTAS_EQUAL("quotas are the same", Consequence.BEHAVIOUR_CHANGES),
-    /** Every group of the source has commits at the target, and they lie in its logs. */
+    /** Every source group has committed offsets on the target, and they are in range. */
     GROUPS_PRESENT("groups have committed offsets at the target", Consequence.RECORDS_LOST),
-    /** No group continues behind a record that it has not read; and not much too early. */
+    /** No group would skip unread records on the target, or reprocess more than the repeat budget allows. */
     COMMITS_NOT_AHEAD("groups skip no records and reprocess few", Consequence.RECORDS_LOST),
-    /** No group has a member on either side. */
+    /** No group has active members on either cluster. */
     NO_ACTIVE_MEMBERS("groups have no members", Consequence.RECORDS_LOST),
-    /** Producers with {@code acks=all} are served. */
+    /** No partition on either cluster is under min ISR, so producers with {@code acks=all} can write. */
     MIN_ISR_MET("no partition is under min ISR", Consequence.CLIENTS_REFUSED),
-    /** The way back is there. */
+    /** The source's committed offsets are backed up for a rollback. */
     ROLLBACK_SAVED("the offsets of the source are saved", Consequence.NO_WAY_BACK);
 
-    /** What happens to those who go over all the same, the worst first. */
+    /** The consequence of cutting over despite a violated rule, most severe first. */
     public enum Consequence {
-        /** Records are never read by somebody, or are not at the target at all. */
+        /** Consumers skip records, or records are missing from the target. */
         RECORDS_LOST,
         /** Clients cannot write or read. */
         CLIENTS_REFUSED,
-        /** Records are kept, ordered or limited in another way. */
+        /** Retention, ordering or limits differ on the target. */
         BEHAVIOUR_CHANGES,
-        /** Groups could not return to where they were at the source. */
+        /** Groups cannot be rolled back to their offsets on the source. */
         NO_WAY_BACK
     }
 
@@ -50,16 +50,12 @@ public enum CutoverRule {
         this.consequence = consequence;
     }
 
-    /**
-     * Returns what must hold, for people.
-     *
-     * @return for example {@code everything is copied}
-     */
+    /** {@return a human-readable statement of the rule, for example {@code all records are replicated}} */
     public String text() {
         return text;
     }
 
-    /** {@return what happens where it does not hold} */
+    /** {@return the consequence of violating the rule} */
     public Consequence consequence() {
         return consequence;
     }

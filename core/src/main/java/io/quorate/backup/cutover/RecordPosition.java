@@ -4,9 +4,9 @@ package io.quorate.backup.cutover;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A place in a log.
+ * A position in a partition's log.
  *
- * @param partition which log
- * @param offset where in it
+ * @param partition the partition
+ * @param offset the offset
  */
 public record RecordPosition(TopicPartition partition, long offset) {}

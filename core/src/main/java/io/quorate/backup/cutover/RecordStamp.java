@@ -6,9 +6,9 @@ import java.time.Instant;
 /**
  * Identifies a record without keeping its contents: two clusters may have it at different offsets.
  *
- * @param offset where it is in its log
- * @param timestamp its timestamp; of the broker's clock where {@code message.timestamp.type=LogAppendTime}
- * @param checksum of its key and value
+ * @param offset the record's offset
+ * @param timestamp the record's timestamp; assigned by the broker if {@code message.timestamp.type=LogAppendTime}
+ * @param checksum the checksum of its key and value
  */
 public record RecordStamp(long offset, Instant timestamp, long checksum) {
     boolean isCopyOf(RecordStamp other) {

@@ -16,9 +16,9 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * One of the two clusters of a move, as it was read. What was not read is a gap, and never counts as equal.
+ * A snapshot of the source or target cluster of a cutover. Data that was not read is a gap, and never counts as matching.
  *
- * <p>Immutable. Taken from a cluster by {@code CutoverObserver}, and built by hand in tests.
+ * <p>Immutable. Created by {@code CutoverObserver}, or with the builder in tests.
  */
 public final class SeenCluster {
     private final ClusterState state;
@@ -41,7 +41,7 @@ public final class SeenCluster {
     }
 
     /**
-     * Returns a builder of a cluster of which only the state was read.
+     * Returns a builder with the given cluster state, and all other sections unavailable.
      *
      * @param state brokers, topics, topic configs
      * @return the builder
@@ -55,25 +55,17 @@ public final class SeenCluster {
         return state;
     }
 
-    /** {@return the logs; looked at twice} */
+    /** {@return the partition logs, whose end offsets were sampled twice} */
     public SeenLogs logs() {
         return logs;
     }
 
-    /**
-     * Returns the consumer groups with their commits.
-     *
-     * @return the section, by group id
-     */
+    /** {@return the consumer groups with their committed offsets, by group id} */
     public Observed<Map<String, ConsumerGroup>> groups() {
         return groups;
     }
 
-    /**
-     * Returns the groups of every type with their members.
-     *
-     * @return the section, by group id
-     */
+    /** {@return the groups of every type with their members, by group id} */
     public Observed<Map<String, Observed<GroupDescription>>> members() {
         return members;
     }
@@ -81,23 +73,23 @@ public final class SeenCluster {
     /**
      * Returns the records that groups read next.
      *
-     * @return the section: by where a group continues, the first record there or behind; empty if there is none
+     * @return for each committed position, the first record at or after it; empty if there is none
      */
     public Observed<Map<RecordPosition, Optional<RecordStamp>>> records() {
         return records;
     }
 
-    /** {@return who may do what} */
+    /** {@return the ACLs} */
     public Observed<Set<AclBinding>> acls() {
         return acls;
     }
 
-    /** {@return the quotas of clients} */
+    /** {@return the client quotas} */
     public Observed<Map<ClientQuotaEntity, Map<String, Double>>> quotas() {
         return quotas;
     }
 
-    /** {@return a builder with everything this cluster has} */
+    /** {@return a builder initialized from this snapshot} */
     public Builder toBuilder() {
         return new Builder(state)
                 .logs(logs)
@@ -167,7 +159,7 @@ public final class SeenCluster {
         /**
          * Sets the records that groups read next. If not set, the section is unavailable.
          *
-         * @param section by where a group continues
+         * @param section the records by committed position
          * @return this builder
          */
         public Builder records(Observed<Map<RecordPosition, Optional<RecordStamp>>> section) {
@@ -176,7 +168,7 @@ public final class SeenCluster {
         }
 
         /**
-         * Sets who may do what. If not set, the section is unavailable.
+         * Sets the ACLs. If not set, the section is unavailable.
          *
          * @param section the ACLs
          * @return this builder

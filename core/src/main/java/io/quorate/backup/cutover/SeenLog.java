@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * The log of a partition, read twice to see whether it still grows.
  *
- * @param start its first offset
- * @param firstEnd its end at the first look
- * @param end its end at the second look
+ * @param start the log start offset
+ * @param firstEnd the log end offset in the first sample
+ * @param end the log end offset in the second sample
  * @param last the last record before {@code end}; empty if the log holds no records
  */
 public record SeenLog(long start, long firstEnd, long end, Observed<Optional<RecordStamp>> last) {

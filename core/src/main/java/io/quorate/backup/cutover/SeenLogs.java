@@ -9,8 +9,8 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The logs of a cluster, read twice to see whether they still grow.
  *
- * @param between how much time lay between the two looks
- * @param partitions the logs
+ * @param between the interval between the two samples
+ * @param partitions the logs by partition
  */
 public record SeenLogs(Duration between, Observed<Map<TopicPartition, SeenLog>> partitions) {
     /** Copies the logs. */

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-/** What a topic of the source is called at the target. */
+/** Maps topic names on the source cluster to those on the target. */
 public sealed interface TopicMapping {
     /**
      * Returns the name at the target.
      *
      * @param sourceTopic the name at the source
-     * @return the name of its copy; a prefix of topic names is mapped to the prefix of the copies
+     * @return the name of the mirrored topic; a topic name prefix maps to the corresponding prefix on the target
      */
     String targetName(String sourceTopic);
 
     /**
      * Returns the mapping of MirrorMaker's {@code IdentityReplicationPolicy}.
      *
-     * @return every topic keeps its name
+     * @return a mapping that leaves names unchanged
      */
     static TopicMapping sameNames() {
         return new SameNames();
     }
 
     /**
-     * Returns the mapping of MirrorMaker's {@code DefaultReplicationPolicy}, with a dot between.
+     * Returns the mapping of MirrorMaker's {@code DefaultReplicationPolicy}, with a dot as the separator.
      *
-     * @param alias what MirrorMaker calls the source
-     * @return {@code orders} becomes {@code source.orders}
+     * @param alias the source cluster's alias in MirrorMaker
+     * @return a mapping that turns {@code orders} into {@code source.orders} for the alias {@code source}
      */
     static TopicMapping prefixedWith(String alias) {
         return new Prefixed(alias + ".");
@@ -39,9 +39,9 @@ public sealed interface TopicMapping {
     }
 
     /**
-     * Something stands in front of every name.
+     * Adds a prefix to every topic name.
      *
-     * @param prefix with what separates it, for example {@code source.}
+     * @param prefix the prefix including its separator, for example {@code source.}
      */
     record Prefixed(String prefix) implements TopicMapping {
         /** Checks that there is a prefix. */

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Decides whether clients can move from one cluster to another that was filled by mirroring.
- */
+/** Checks whether clients can cut over from a source cluster to its mirror. */
 @NullMarked
 package io.quorate.backup.cutover;
 

@@ -43,19 +43,17 @@ import org.apache.kafka.clients.admin.Admin;
  * restore.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>A restore creates and sets what is missing. It deletes nothing, and a second one repeats nothing. A group that has read on
- * keeps its offsets, and offsets that do not apply to the target are warnings. On a target with topics, a config change that is risky or
- * lowers a limit needs {@link RestoreOptions.Builder#consent}.
- * Before the first write, the brokers check each creation, config and quota ({@code validateOnly}); if they
- * refuse one, nothing is written. Records are not in a backup, nor are passwords of SCRAM users.
+ * <p>A restore creates and sets what is missing. It deletes nothing, and is idempotent. A group that has advanced since the backup keeps
+ * its offsets, and offsets that do not apply to the target are warnings. On a target with topics, a config change that is risky or lowers a
+ * limit needs {@link RestoreOptions.Builder#consent}. Before the first write, the brokers check each creation, config and quota
+ * ({@code validateOnly}); if they refuse one, nothing is written. Records are not in a backup, nor are passwords of SCRAM users.
  *
  * <p>Requires Kafka 2.3 to alter configs (KIP-339), 2.6 for quotas (KIP-546), and 2.8 to restore exact offsets, which
  * relies on topic ids (KIP-516). Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>A topic whose replica lists or configs the service did not report is not created. Hidden topics do not prevent
- * restoring the others, but broker configs that could harm one are refused then. A plan names partitions in which a
- * group had no commit. A share group resumes at its start offset, so records that it had acknowledged beyond it may be
- * delivered again.
+ * <p>A topic whose replica lists or configs the service did not report is not created. Hidden topics do not prevent restoring the others,
+ * but broker configs that could harm one are refused then. A plan names partitions in which a group had no committed offset. A share group
+ * resumes at its start offset, so records that it had acknowledged beyond it may be delivered again.
  */
 public final class ClusterRestore {
     private final AdminCalls calls;
@@ -110,7 +108,7 @@ public final class ClusterRestore {
      * @param plan the plan
      * @return the result of each step
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; what was written stays
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed writes are not rolled back
      */
     public RestoreResult apply(RestorePlan plan) {
         RestorePlan now = plan(plan.backup(), plan.options());
@@ -238,7 +236,7 @@ public final class ClusterRestore {
          *
          * @param timeout must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);

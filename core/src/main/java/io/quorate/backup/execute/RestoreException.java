@@ -23,7 +23,7 @@ public final class RestoreException extends KafkaOperationException {
     }
 
     /**
-     * Returns what became of each step.
+     * Returns the result of the restore, with the outcome of each step.
      *
      * @return the result; {@code null} after serialisation
      */

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /**
  * The result of a restore.
  *
- * @param plan what was planned
- * @param steps what became of each step that was going to write, in order
- * @param outdated why the plan does not fit the target any more; if there is any reason, nothing was written
+ * @param plan the plan
+ * @param steps the result of each write step, in order
+ * @param outdated the reasons why the plan no longer matches the target; if there are any, nothing was written
  */
 public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<String> outdated)
         implements OperationResult {
@@ -28,19 +28,18 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     }
 
     /**
-     * Tells whether everything was done that the plan was going to do. What the plan itself refuses is in {@link
-     * RestorePlan#steps()}.
+     * Returns whether all planned writes were completed. Steps that the plan itself refused are in {@link RestorePlan#steps()}.
      *
-     * @return {@code true} if every step was written, or was so already
+     * @return {@code true} if every step was applied, or was already in effect
      */
     public boolean isComplete() {
         return outdated.isEmpty() && steps.stream().allMatch(StepResult::isSuccess);
     }
 
     /**
-     * Does nothing if everything was done.
+     * Throws unless all planned writes were completed.
      *
-     * @throws RestoreException if something was not; its message lists all of it
+     * @throws RestoreException if the restore is incomplete; the message lists every incomplete step
      */
     public void throwIfIncomplete() {
         if (!isComplete()) {
@@ -48,7 +47,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
         }
     }
 
-    /** {@return the steps and the reasons why the plan did not fit, for people; many of one kind share a line} */
+    /** {@return a human-readable list of the steps and any reasons why the plan is stale; many similar entries share a line} */
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
@@ -82,7 +81,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
                 .put("outdated", outdated));
     }
 
-    /** {@return whether every write was made and the plan refused nothing; what no backup can restore, such as passwords, is only described} */
+    /** {@return whether all writes succeeded and no step was refused; unrestorable items, such as passwords, are only reported} */
     @Override
     public boolean isSuccess() {
         return isComplete() && plan.steps(RestoreStep.Outcome.REFUSED).isEmpty();

@@ -8,14 +8,10 @@ import io.quorate.result.OperationResult;
 
 /** The result of one step of a restore. */
 public sealed interface StepResult extends OperationResult {
-    /**
-     * Returns the step.
-     *
-     * @return the step of the plan
-     */
+    /** {@return the planned step} */
     RestoreStep step();
 
-    /** {@return one line for people} */
+    /** {@return a human-readable, one-line description} */
     @Override
     String describe();
 
@@ -25,7 +21,7 @@ public sealed interface StepResult extends OperationResult {
     }
 
     /**
-     * Written.
+     * The step was applied.
      *
      * @param step the step
      */
@@ -37,7 +33,7 @@ public sealed interface StepResult extends OperationResult {
     }
 
     /**
-     * It was so already, when the plan was applied.
+     * The change was already in effect when the plan was applied.
      *
      * @param step the step
      */
@@ -49,10 +45,10 @@ public sealed interface StepResult extends OperationResult {
     }
 
     /**
-     * The brokers refused it, or nobody knows whether they did it.
+     * The brokers rejected the step, or its outcome is unknown.
      *
      * @param step the step
-     * @param gap what they said
+     * @param gap the error
      */
     record Failed(RestoreStep step, Gap gap) implements StepResult {
         @Override
@@ -63,7 +59,7 @@ public sealed interface StepResult extends OperationResult {
     }
 
     /**
-     * Not tried, because the plan did not fit any more or the brokers refused another step when they were asked first.
+     * The step was not attempted, because the plan was stale or the brokers rejected another step during validation.
      *
      * @param step the step
      */

@@ -37,12 +37,12 @@ import org.apache.kafka.clients.admin.Admin;
  * ClusterExport.using(admin).observe().writeTo(Path.of("cluster.json"));
  * }</pre>
  *
- * <p>What the principal may not see is denied, not empty: Kafka leaves such topics and groups out of its listings without a
- * word, so the export asks for a name that nobody has, which tells whether it sees everything. To see everything, a principal
- * needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
+ * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
+ * listings, so the export probes a nonexistent name to detect whether any may be hidden. For a complete backup, a principal needs
+ * {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
  *
- * <p>Every call has a deadline of its own, topics, groups and configs are asked for in requests of at most 200, partitions in
- * requests of at most 1000. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Each call has its own timeout. Topics, groups and configs are requested in batches of at most 200, and partitions in batches of at
+ * most 1000. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class ClusterExport {
 
@@ -81,11 +81,11 @@ public final class ClusterExport {
     }
 
     /**
-     * Reads the cluster once. Blocks for a few call time-outs at most, and as long as the times of records may take. A replica list
+     * Reads the cluster once. Blocks for at most a few call timeouts, plus the limit set by {@link Builder#recordTimes}. A replica list
      * that may still hold the old replicas of a reassignment is polled for up to 5 s.
      *
      * @return the backup; what could not be read is a gap in its section, unless its topic was deleted meanwhile
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterBackup observe() {
@@ -204,11 +204,11 @@ public final class ClusterExport {
         }
 
         /**
-         * Sets the deadline of each single call. If not set, 10 s.
+         * Sets the timeout of each call. Default: 10 s.
          *
-         * @param timeout more than zero
+         * @param timeout the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
@@ -216,10 +216,10 @@ public final class ClusterExport {
         }
 
         /**
-         * Sets how long it may take to find the times of the records that groups read next; those that are not found by then are
-         * gaps. If not set, a minute.
+         * Sets the time limit for looking up the record timestamps at committed offsets. Timestamps that are not found in time are reported
+         * as gaps. Default: 1 minute.
          *
-         * @param patience zero to leave the times and the ranges of the logs out
+         * @param patience the time limit; zero omits timestamps and log ranges
          * @return this builder
          * @throws IllegalArgumentException if it is negative
          */
@@ -232,7 +232,7 @@ public final class ClusterExport {
         }
 
         /**
-         * Sets the clock. If not set, the system's.
+         * Sets the clock. Default: the system clock.
          *
          * @param clock the clock
          * @return this builder

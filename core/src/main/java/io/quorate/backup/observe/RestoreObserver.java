@@ -30,8 +30,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal, public only for another package of Quorate: reads what a restore has to know of its target. It changes
- * nothing in the cluster. Thread-safe.
+ * Internal, public only for another package of Quorate: reads the state of the target cluster for a restore. It changes nothing in the
+ * cluster. Thread-safe.
  */
 public final class RestoreObserver {
     private final ClusterExport export;
@@ -52,7 +52,7 @@ public final class RestoreObserver {
      * Returns an observer.
      *
      * @param admin a client of the target; the caller closes it
-     * @param callTimeout the deadline of each single call, more than zero
+     * @param callTimeout the timeout of each call; must be positive
      * @param time the clock
      * @return the observer
      */
@@ -60,7 +60,7 @@ public final class RestoreObserver {
         return new RestoreObserver(new AdminCalls(admin, callTimeout), time, false);
     }
 
-    /** {@return an observer that takes the topic list as complete where that cannot be checked} */
+    /** {@return an observer that assumes that the topic list is complete where that cannot be checked} */
     public RestoreObserver assumeAllTopicsVisible() {
         return new RestoreObserver(calls, time, true);
     }
@@ -68,10 +68,10 @@ public final class RestoreObserver {
     /**
      * Reads the target once.
      *
-     * @param backup what should be restored; says which logs and configs matter
+     * @param backup the backup to restore, which determines the logs and configs to read
      * @param options what the restore may do
-     * @return the target as it is
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @return the current state of the target
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public RestoreTarget observe(ClusterBackup backup, RestoreOptions options) {

@@ -15,15 +15,15 @@ import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** Internal, public only for another package of Quorate: turns what Kafka says of who may do what into what a backup holds. */
+/** Internal, public only for another package of Quorate: reads ACLs, quotas and SCRAM users in their backup representation. */
 public final class SeenAccess {
     private SeenAccess() {}
 
     /**
-     * Reads the access to a cluster. Changes nothing.
+     * Reads a cluster's ACLs, quotas and SCRAM users. Changes nothing.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the deadline of each single call, more than zero
+     * @param callTimeout the timeout of each call; must be positive
      * @return its ACLs, quotas and SCRAM users
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */

@@ -6,11 +6,11 @@ package io.quorate.backup.plan;
  * same name.
  */
 public enum OffsetRestore {
-    /** Exactly, where cluster id and topic id are those of the backup; a warning elsewhere. Topics have ids since Kafka 2.8. */
+    /** Restores exact offsets if the cluster id and topic id match the backup, and warns otherwise. Topic ids require Kafka 2.8. */
     EXACT,
     /**
-     * Exactly where that is right; elsewhere at the first record that is not older than the one that the group would have read
-     * next. Records may be read again, none is skipped, if the target has the same records in the same order.
+     * Restores exact offsets where they are valid, and otherwise the first offset at or after the timestamp of the group's next record.
+     * Records may be reprocessed, but none is skipped if the target has the same records in the same order.
      */
     BY_TIMESTAMP
 }

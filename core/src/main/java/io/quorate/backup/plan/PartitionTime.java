@@ -5,7 +5,7 @@ import java.time.Instant;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal, public only for another package of Quorate: a question for the first offset that is not older than a time.
+ * Internal, public only for another package of Quorate: a lookup of the first offset at or after a timestamp.
  *
  * @param partition the partition
  * @param time the time

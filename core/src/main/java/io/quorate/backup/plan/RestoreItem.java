@@ -9,20 +9,20 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
- * What a step of a restore is about. It has one step in a plan, and two plans speak of the same if their items are equal, whatever
- * their texts say.
+ * The resource that a restore step applies to. Each item has one step in a plan. Steps of different plans are matched by item equality, not
+ * by their descriptions.
  */
 public sealed interface RestoreItem {
-    /** {@return which part of the restore it belongs to} */
+    /** {@return the restore section that it belongs to} */
     RestoreSection section();
 
-    /** {@return what it is for people, for example {@code topic orders}} */
+    /** {@return a human-readable label, for example {@code topic orders}} */
     String subject();
 
     /**
      * A topic.
      *
-     * @param name its name
+     * @param name the topic name
      */
     record OfTopic(String name) implements RestoreItem {
         @Override
@@ -39,9 +39,9 @@ public sealed interface RestoreItem {
     /**
      * Dynamic configs.
      *
-     * @param scope what kind of resource has them
-     * @param name which
-     * @param key a single one; empty for all of the resource
+     * @param scope the resource type
+     * @param name the resource name
+     * @param key a single config name; empty for all configs of the resource
      */
     record OfConfigs(ConfigScope scope, String name, Optional<String> key) implements RestoreItem {
         @Override
@@ -58,8 +58,8 @@ public sealed interface RestoreItem {
     /**
      * Quotas.
      *
-     * @param entity whose they are, as in {@link QuotaBackup#entity()}
-     * @param key a single limit; empty for all of the entity
+     * @param entity the quota entity, as in {@link QuotaBackup#entity()}
+     * @param key a single quota key; empty for all quotas of the entity
      */
     record OfQuota(Map<String, Optional<String>> entity, Optional<String> key) implements RestoreItem {
         /** Copies the entity. */
@@ -114,10 +114,10 @@ public sealed interface RestoreItem {
     }
 
     /**
-     * The commits of a group.
+     * The committed offsets of a group.
      *
      * @param groupId the group
-     * @param partition a single partition; empty for all of the group
+     * @param partition a single partition; empty for all of the group's partitions
      */
     record OfGroup(String groupId, Optional<TopicPartition> partition) implements RestoreItem {
         @Override
@@ -132,10 +132,10 @@ public sealed interface RestoreItem {
     }
 
     /**
-     * Anything else, which has a text only: a whole section, or what the backup lacks.
+     * Any other item, identified only by a label: a whole section, or something missing from the backup.
      *
-     * @param section which part of the restore it belongs to
-     * @param subject what it is
+     * @param section the restore section
+     * @param subject a human-readable label
      */
     record Other(RestoreSection section, String subject) implements RestoreItem {}
 

@@ -38,7 +38,7 @@ public final class RestoreOptions {
         this.skipped = Set.copyOf(builder.skipped);
     }
 
-    /** {@return options of which none is set} */
+    /** {@return the default options} */
     public static RestoreOptions defaults() {
         return builder().build();
     }
@@ -48,25 +48,17 @@ public final class RestoreOptions {
         return new Builder();
     }
 
-    /** {@return what is restored} */
+    /** {@return the sections to restore} */
     public Set<RestoreSection> sections() {
         return sections;
     }
 
-    /**
-     * Returns how groups get their commits back.
-     *
-     * @return exactly, or by timestamp where that is not possible
-     */
+    /** {@return how committed offsets are restored} */
     public OffsetRestore offsets() {
         return offsets;
     }
 
-    /**
-     * Returns who decides where replicas go.
-     *
-     * @return the brokers, or the backup
-     */
+    /** {@return how the replicas of new topics are assigned} */
     public Placement placement() {
         return placement;
     }
@@ -79,7 +71,7 @@ public final class RestoreOptions {
     /**
      * Returns the risks that are accepted for one step.
      *
-     * @param item what the step is about
+     * @param item the item that the step applies to
      * @return the risks from {@link Builder#consent}, {@link Builder#addPartitions} and {@link Builder#minIsrRisks}
      */
     public Set<Risk> acceptedRisks(RestoreItem item) {
@@ -138,7 +130,7 @@ public final class RestoreOptions {
         private Builder() {}
 
         /**
-         * Sets what is restored. If not set, everything.
+         * Sets the sections to restore. Default: all.
          *
          * @param wanted the sections; at least one
          * @return this builder
@@ -168,9 +160,9 @@ public final class RestoreOptions {
         }
 
         /**
-         * Sets how groups get their commits back. If not set, {@link OffsetRestore#EXACT}.
+         * Sets how committed offsets are restored. Default: {@link OffsetRestore#EXACT}.
          *
-         * @param how exactly or by timestamp
+         * @param how the offset restore strategy
          * @return this builder
          */
         public Builder offsets(OffsetRestore how) {
@@ -179,9 +171,9 @@ public final class RestoreOptions {
         }
 
         /**
-         * Sets who decides where the replicas of new topics go. If not set, {@link Placement#BROKERS_CHOOSE}.
+         * Sets how the replicas of new topics are assigned. Default: {@link Placement#BROKERS_CHOOSE}.
          *
-         * @param who the brokers or the backup
+         * @param who the placement strategy
          * @return this builder
          */
         public Builder placement(Placement who) {
@@ -190,8 +182,8 @@ public final class RestoreOptions {
         }
 
         /**
-         * Allows that topics which exist with fewer partitions get those that are missing; keys go to other partitions from then
-         * on. If not set, that is refused.
+         * Allows adding partitions to existing topics that have fewer than in the backup. Keys then map to different partitions. By
+         * default, such a step is refused.
          *
          * @return this builder
          */
@@ -213,8 +205,8 @@ public final class RestoreOptions {
         }
 
         /**
-         * Accepts the risks of one step, so that it is applied instead of refused. The refusal prints the call. Calls add up, and a
-         * consent that is not needed has no effect.
+         * Accepts the risks of one step, so that it is applied instead of refused. The refusal message shows the call to make. Calls are
+         * cumulative, and a consent that is not needed has no effect.
          *
          * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code configs of topic orders retention.ms}
          * @param risks the accepted risks; the step stays refused if it has another one
@@ -229,7 +221,7 @@ public final class RestoreOptions {
 
         /**
          * Accepts that a refused step is left undone. It is then reported as {@link RestoreStep.NotPossible}, a warning, and the restore
-         * can succeed without it. Calls add up. Has no effect on a step that is not refused.
+         * can succeed without it. Calls are cumulative. Has no effect on a step that is not refused.
          *
          * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code group billing}
          * @return this builder

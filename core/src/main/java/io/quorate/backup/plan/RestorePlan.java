@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 /**
  * What a restore will do, or why it is refused. Nothing has been changed yet.
  *
- * @param backup what is restored
- * @param targetId the id of the cluster that was looked at
+ * @param backup the backup to restore
+ * @param targetId the id of the target cluster
  * @param options what the restore may do
- * @param steps one for each thing, in the order in which they are done
- * @param kept what is on the target and not in the backup; it stays
+ * @param steps one step for each item, in execution order
+ * @param kept the items that exist on the target but not in the backup; they are left unchanged
  */
 public record RestorePlan(
         ClusterBackup backup, String targetId, RestoreOptions options, List<RestoreStep> steps, List<String> kept)
@@ -41,9 +41,9 @@ public record RestorePlan(
     }
 
     /**
-     * Returns the steps with one outcome.
+     * Returns the steps with the given outcome.
      *
-     * @param outcome which
+     * @param outcome the outcome to select
      * @return the steps in order
      */
     public List<RestoreStep> steps(Outcome outcome) {
@@ -60,11 +60,11 @@ public record RestorePlan(
     }
 
     /**
-     * Tells why this plan does not fit the target any more. What was to be done and is the same by now is no reason: somebody has
-     * done it, perhaps this plan. Nor is a group that has reached or passed a planned offset.
+     * Returns the reasons why this plan no longer matches the target. A planned change that is already in effect, possibly from an earlier
+     * run of this plan, does not make it stale. Nor does a group that has reached or passed a planned offset.
      *
      * @param now a plan of the same backup with the same options, made now
-     * @return what is different, for people; empty if this plan can be applied
+     * @return human-readable differences; empty if this plan can be applied
      */
     public List<String> outdatedBy(RestorePlan now) {
         List<String> differences = new ArrayList<>();
@@ -113,9 +113,9 @@ public record RestorePlan(
     }
 
     /**
-     * Returns all of it for people. What is the same is counted only.
+     * Returns a human-readable plan. Items that already match the backup are only counted.
      *
-     * @return a line for each step and each thing that is kept, and the sums
+     * @return a line for each step and each kept item, and the totals
      */
     @Override
     public String describe() {
@@ -144,7 +144,8 @@ public record RestorePlan(
     }
 
     /**
-     * Returns the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings}. See {@code docs/json.md}.
+     * Returns the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings}. See
+     * {@code docs/json.md}.
      *
      * @return the JSON
      */

@@ -10,26 +10,27 @@ import java.util.List;
  * Decides what a restore does, in this order:
  *
  * <ol>
- *   <li>Cluster id and features are compared: on another cluster, offsets and the configs of single brokers mean nothing.
- *   <li>Topics that are not there are created with their configs. Those that are there are compared.
- *   <li>Configs, quotas and ACLs that are missing or different are set. A risky or lower value needs consent, unless the target has no topics.
- *   <li>Groups without members get their commits back: exactly in the same topic of the same cluster, elsewhere by timestamp if
- *       that is asked for.
+ *   <li>Cluster id and features are compared: on another cluster, offsets and per-broker configs do not apply.
+ *   <li>Missing topics are created with their configs. Existing topics are compared.
+ *   <li>Configs, quotas and ACLs that are missing or different are set. A risky or lower value needs consent, unless the target has no
+ *       topics.
+ *   <li>Committed offsets are restored for groups without members: exactly in the same topic of the same cluster, elsewhere by timestamp if
+ *       requested.
  * </ol>
  *
- * <p>Nothing is ever deleted, and no partition, replica or commit is taken away or lowered. Where nobody can see what is
- * on the target, nothing is done. Pure.
+ * <p>Nothing is ever deleted, and no partition, replica or committed offset is removed or lowered. Items whose state on the target cannot
+ * be read are left unchanged. Has no side effects.
  */
 public final class RestorePlanner {
     private RestorePlanner() {}
 
     /**
-     * Makes a plan. Touches no cluster.
+     * Plans a restore. Makes no calls to the cluster.
      *
-     * @param backup what should be restored
-     * @param target the cluster as it was seen
+     * @param backup the backup to restore
+     * @param target the observed target cluster
      * @param options what the restore may do
-     * @return one step for each thing
+     * @return the plan, with one step for each item
      */
     public static RestorePlan plan(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         Steps steps = new Steps(options);

@@ -2,7 +2,7 @@
 package io.quorate.backup.plan;
 
 /**
- * A part of a restore, in the order in which they are done.
+ * The sections of a restore, in execution order.
  *
  * <p>Later releases may add constants.
  */
@@ -17,8 +17,8 @@ public enum RestoreSection {
     QUOTAS,
     /** ACLs are created. */
     ACLS,
-    /** SCRAM users are compared; nobody has their passwords. */
+    /** SCRAM users are only compared, because a backup contains no passwords. */
     SCRAM_USERS,
-    /** Groups get their commits back. */
+    /** Committed offsets are restored. */
     OFFSETS
 }

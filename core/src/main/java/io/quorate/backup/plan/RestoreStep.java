@@ -22,17 +22,17 @@ import org.apache.kafka.common.acl.AclBinding;
 
 /** One step of a restore. */
 public sealed interface RestoreStep {
-    /** What becomes of a thing. */
+    /** The planned action for an item. */
     enum Outcome {
-        /** It is not there, and is made. */
+        /** The item does not exist and will be created. */
         CREATE,
-        /** It is there, and is changed. */
+        /** The item exists and will be changed. */
         CHANGE,
-        /** It is as in the backup, or it is a group that has read on since. */
+        /** The item matches the backup, or is a group that has advanced since the backup. */
         SAME,
-        /** It is left as it is, although it differs; somebody can do something about that. */
+        /** The item differs from the backup, but the change is refused; the step includes a remedy. */
         REFUSED,
-        /** It cannot be restored to this target, or was refused and skipped on request. The restore can still succeed. */
+        /** The item cannot be restored to this target, or was refused and skipped on request. The restore can still succeed. */
         NOT_POSSIBLE;
 
         /** The word in descriptions. */
@@ -41,31 +41,27 @@ public sealed interface RestoreStep {
         }
     }
 
-    /** {@return what it is about: the same in each plan} */
+    /** {@return the item that this step applies to, which identifies the step across plans} */
     RestoreItem item();
 
-    /** {@return which part of the restore it belongs to} */
+    /** {@return the restore section that it belongs to} */
     default RestoreSection section() {
         return item().section();
     }
 
-    /**
-     * Returns what it is about, for people.
-     *
-     * @return for example {@code topic orders}
-     */
+    /** {@return a human-readable label for the item, for example {@code topic orders}} */
     default String subject() {
         return item().subject();
     }
 
-    /** {@return what becomes of it} */
+    /** {@return the planned action} */
     Outcome outcome();
 
-    /** {@return what is done, or why not} */
+    /** {@return the details of the change, or the reason why it is not made} */
     String detail();
 
     /**
-     * Tells whether the step writes to the cluster.
+     * Returns whether the step writes to the cluster.
      *
      * @return {@code true} if it creates or changes something
      */
@@ -73,7 +69,7 @@ public sealed interface RestoreStep {
         return outcome() == Outcome.CREATE || outcome() == Outcome.CHANGE;
     }
 
-    /** {@return one line for people} */
+    /** {@return a human-readable, one-line description} */
     default String describe() {
         return outcome().word() + (isWrite() ? " " : ": ") + subject() + (detail().isEmpty() ? "" : ": " + detail());
     }
@@ -81,10 +77,10 @@ public sealed interface RestoreStep {
     /**
      * Creates a topic.
      *
-     * @param topic its name
+     * @param topic the topic name
      * @param replicas the replicas of each partition in the backup
-     * @param placement whether the partitions get the same ones, or only as many
-     * @param configs what is set on it
+     * @param placement whether to reuse the replica assignment, or only the replication factor
+     * @param configs the topic configs
      */
     record CreateTopic(String topic, List<List<Integer>> replicas, Placement placement, Map<String, String> configs)
             implements RestoreStep {
@@ -126,9 +122,9 @@ public sealed interface RestoreStep {
     /**
      * Adds the partitions that a topic lacks.
      *
-     * @param topic its name
-     * @param from how many it has
-     * @param to how many it gets
+     * @param topic the topic name
+     * @param from the current partition count
+     * @param to the new partition count
      */
     record AddPartitions(String topic, int from, int to) implements RestoreStep {
         @Override
@@ -148,12 +144,12 @@ public sealed interface RestoreStep {
     }
 
     /**
-     * Sets configs on something that exists. What else is set there stays.
+     * Sets configs on an existing resource. Its other configs are unchanged.
      *
-     * @param scope what kind of thing
-     * @param name which
+     * @param scope the resource type
+     * @param name the resource name
      * @param values the values by key
-     * @param before what is set for these keys now; one that is missing is inherited
+     * @param before the current overrides for these keys; an absent key is inherited
      */
     record SetConfigs(ConfigScope scope, String name, Map<String, String> values, Map<String, String> before)
             implements RestoreStep {
@@ -180,10 +176,10 @@ public sealed interface RestoreStep {
     }
 
     /**
-     * Sets quotas of an entity. Other limits that it has stay.
+     * Sets quotas of an entity. Its other quotas are unchanged.
      *
-     * @param quota the limits that are set
-     * @param before what these limits are now; one that is missing is unlimited
+     * @param quota the entity and the values to set
+     * @param before the current values; an absent key is not set on the entity
      */
     record SetQuota(QuotaBackup quota, Map<String, Double> before) implements RestoreStep {
         /** Copies the limits, sorted. */
@@ -230,12 +226,12 @@ public sealed interface RestoreStep {
     }
 
     /**
-     * Commits offsets for a group without members. A group that is not there becomes an empty classic one, and is forgotten after
-     * {@code offsets.retention.minutes} (default 7 days) if nobody uses it.
+     * Commits offsets for a group without members. A group that does not exist is created empty, and expires after
+     * {@code offsets.retention.minutes} (default 7 days) if it is not used.
      *
      * @param group the group
-     * @param commits the commits by partition
-     * @param before the offsets that it has in these partitions now
+     * @param commits the offsets to commit, by partition
+     * @param before the group's current committed offsets in these partitions
      * @param typeName the type that it gets if it is new: {@code Share}, or {@code Classic} for all others
      */
     record CommitOffsets(
@@ -251,11 +247,11 @@ public sealed interface RestoreStep {
         }
 
         /**
-         * Commits offsets for a group of consumers.
+         * Creates a step that commits offsets for a consumer group.
          *
          * @param group the group
-         * @param commits the commits by partition
-         * @param before the offsets that it has in these partitions now
+         * @param commits the offsets to commit, by partition
+         * @param before the group's current committed offsets in these partitions
          */
         public CommitOffsets(
                 String group, Map<TopicPartition, CommittedOffset> commits, Map<TopicPartition, Long> before) {
@@ -281,16 +277,16 @@ public sealed interface RestoreStep {
     }
 
     /**
-     * Nothing to do.
+     * An item that needs no change.
      *
-     * @param item what is as in the backup
+     * @param item the item that matches the backup
      */
     record Same(RestoreItem item) implements RestoreStep {
         /**
-         * Knows it by its text.
+         * Creates a step for an item that is identified only by a label.
          *
-         * @param section which part
-         * @param subject what is as in the backup
+         * @param section the restore section
+         * @param subject the item's label
          */
         public Same(RestoreSection section, String subject) {
             this(new RestoreItem.Other(section, subject));
@@ -308,20 +304,20 @@ public sealed interface RestoreStep {
     }
 
     /**
-     * Not done, although it differs.
+     * An item that differs from the backup, but whose change is refused.
      *
-     * @param item what it is about
-     * @param reason why not, with what was seen
-     * @param remedy what somebody can do about it
+     * @param item the affected item
+     * @param reason the reason for the refusal, with the observed state
+     * @param remedy the recommended action
      */
     record Refused(RestoreItem item, String reason, String remedy) implements RestoreStep, Finding {
         /**
-         * Knows it by its text.
+         * Creates a step for an item that is identified only by a label.
          *
-         * @param section which part
-         * @param subject what it is about
-         * @param reason why not
-         * @param remedy what somebody can do about it
+         * @param section the restore section
+         * @param subject the item's label
+         * @param reason the reason for the refusal
+         * @param remedy the recommended action
          */
         public Refused(RestoreSection section, String subject, String reason, String remedy) {
             this(new RestoreItem.Other(section, subject), reason, remedy);
@@ -349,18 +345,18 @@ public sealed interface RestoreStep {
     }
 
     /**
-     * Cannot be done from a backup.
+     * An item that cannot be restored from the backup.
      *
-     * @param item what it is about
-     * @param reason why not
+     * @param item the affected item
+     * @param reason why it cannot be restored
      */
     record NotPossible(RestoreItem item, String reason) implements RestoreStep, Finding {
         /**
-         * Knows it by its text.
+         * Creates a step for an item that is identified only by a label.
          *
-         * @param section which part
-         * @param subject what it is about
-         * @param reason why not
+         * @param section the restore section
+         * @param subject the item's label
+         * @param reason why it cannot be restored
          */
         public NotPossible(RestoreSection section, String subject, String reason) {
             this(new RestoreItem.Other(section, subject), reason);

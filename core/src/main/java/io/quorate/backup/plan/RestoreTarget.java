@@ -11,12 +11,12 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal, public only for another package of Quorate: the cluster that is restored to, as it is now.
+ * Internal, public only for another package of Quorate: the current state of the target cluster of a restore.
  *
  * @param state its brokers and topics, with the effective values of the topic configs of the backup
- * @param cluster what a backup of it would have now
- * @param logs where the logs begin and end that groups of the backup have commits in
- * @param byTime the first offset that is not older, -1 if all are; only if offsets are restored by timestamp
+ * @param cluster a current backup of the target
+ * @param logs the offset ranges of the partitions in which the backup's groups have committed offsets
+ * @param byTime the first offset at or after each timestamp, or -1 if all records are older; only if offsets are restored by timestamp
  */
 public record RestoreTarget(
         ClusterState state,

@@ -1,6 +1,4 @@
-/**
- * Plans a restore: the steps that lead from a cluster to a backup. Nothing here changes a cluster.
- */
+/** Plans a restore: the steps that bring a cluster in line with a backup. Nothing here changes a cluster. */
 @NullMarked
 package io.quorate.backup.plan;
 

@@ -37,13 +37,12 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one of the two clusters of a move for a {@link CutoverCheck}: topics and configs, the ends of all logs twice, groups
- * with commits and members, ACLs, quotas, and the timestamps of the records that groups read next. It changes nothing in the
- * cluster.
+ * Reads the source or target cluster for a {@link CutoverCheck}: topics and configs, two samples of all log end offsets, groups with
+ * committed offsets and members, ACLs, quotas, and the timestamps of the records that groups read next. It changes nothing in the cluster.
  *
- * <p>Timestamps are those of records, so a consumer is needed to read these: one for each partition, and one for each commit.
- * Records are turned into a timestamp and a checksum at once and kept nowhere. Needs Kafka 2.6, for quotas. Not thread-safe,
- * because consumers are not. The caller owns {@code Admin} and the consumer and closes them.
+ * <p>Reading timestamps requires a consumer, which fetches one record per partition and one per committed offset. Only the timestamp and a
+ * checksum of each record are kept, not its contents. Needs Kafka 2.6, for quotas. Not thread-safe, because consumers are not. The caller
+ * owns {@code Admin} and the consumer and closes them.
  */
 public final class CutoverObserver {
     /** Classic consumers, and groups that only commit: a group without members has no protocol. */
@@ -80,10 +79,10 @@ public final class CutoverObserver {
     }
 
     /**
-     * Reads the cluster once. Blocks for the time between the two looks at the logs, and a few call time-outs.
+     * Reads the cluster once. Blocks for the interval between the two end offset samples, plus up to a few call timeouts.
      *
-     * @return what was seen
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @return the snapshot
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public SeenCluster observe() {
@@ -177,11 +176,11 @@ public final class CutoverObserver {
         }
 
         /**
-         * Sets a consumer of the cluster that reads single records. It needs no {@code group.id}; its partitions are assigned
-         * while the cluster is read, and none are afterwards. Set {@code isolation.level} as MirrorMaker has it, and {@code
-         * max.partition.fetch.bytes} low. If not set, no timestamps are known, and what needs them is unknown.
+         * Sets the consumer used to fetch individual records. It needs no {@code group.id}; partitions are assigned during the observation
+         * and unassigned afterwards. Use the same {@code isolation.level} as MirrorMaker, and a low {@code max.partition.fetch.bytes}.
+         * Without a consumer, no timestamps are read, and the rules that need them are reported as unknown.
          *
-         * @param records a consumer that nobody else uses meanwhile; the caller closes it
+         * @param records a consumer of the cluster that is not used concurrently; the caller closes it
          * @return this builder
          */
         public Builder consumer(Consumer<byte[], byte[]> records) {
@@ -190,9 +189,9 @@ public final class CutoverObserver {
         }
 
         /**
-         * Sets of which topics the logs are read. If not set, all but internal ones.
+         * Selects the topics whose logs are read. Default: all except internal topics.
          *
-         * @param which tells by name
+         * @param which selects topics by name
          * @return this builder
          */
         public Builder topics(Predicate<String> which) {
@@ -201,9 +200,9 @@ public final class CutoverObserver {
         }
 
         /**
-         * Sets which groups are read. If not set, all.
+         * Selects the groups to read. Default: all.
          *
-         * @param which tells by group id
+         * @param which selects groups by id
          * @return this builder
          */
         public Builder groups(Predicate<String> which) {
@@ -212,12 +211,12 @@ public final class CutoverObserver {
         }
 
         /**
-         * Sets how much time lies between the two looks at the ends of the logs. If not set, 5 s, as for {@link
-         * io.quorate.backup.cutover.CutoverCheck.Builder#stableFor}.
+         * Sets the interval between the two samples of the log end offsets. Default: 5 s, as for
+         * {@link io.quorate.backup.cutover.CutoverCheck.Builder#stableFor}.
          *
-         * @param least more than zero
+         * @param least the minimum duration; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder settle(Duration least) {
             this.settle = Durations.positive("settle", least);
@@ -225,11 +224,11 @@ public final class CutoverObserver {
         }
 
         /**
-         * Sets the deadline of each single call, and of each reading of at most 100 records. If not set, 10 s.
+         * Sets the timeout of each call, and of each read of up to 100 records. Default: 10 s.
          *
-         * @param timeout more than zero
+         * @param timeout the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
