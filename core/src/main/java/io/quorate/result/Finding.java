@@ -29,10 +29,10 @@ public interface Finding {
     String remedy();
 
     /**
-     * Makes findings of texts that include their remedy.
+     * Creates findings from messages that already include their remedy.
      *
-     * @param errors those of level {@code ERROR}
-     * @param warnings those of level {@code WARNING}
+     * @param errors the messages of level {@code ERROR}
+     * @param warnings the messages of level {@code WARNING}
      * @return the errors, then the warnings
      */
     static List<Finding> of(List<String> errors, List<String> warnings) {

@@ -45,9 +45,11 @@ public interface OperationResult {
     }
 
     /**
-     * Throws unless {@link #isSuccess()}, for every kind of result. The {@linkplain io.quorate.error.KafkaOperationException cause} says why.
+     * Throws unless {@link #isSuccess()}, for every kind of result. The {@linkplain io.quorate.error.KafkaOperationException cause} says
+     * why.
      *
-     * @throws RuntimeException what {@link #throwIfFailed()} throws; where that is lenient, {@link OperationFailedException}
+     * @throws RuntimeException the exception from {@link #throwIfFailed()}, or {@link OperationFailedException} if that method does not
+     *     throw
      */
     default void requireSuccess() {
         if (!throwIfFailed().isSuccess()) {

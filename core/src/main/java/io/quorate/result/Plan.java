@@ -7,29 +7,29 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * What an operation would do to a cluster. Planning changes nothing. Every plan has this shape, so one piece of code can show, store and
- * approve all of them.
+ * What an operation would do to a cluster. Planning changes nothing. Every plan implements this interface, so one piece of code can show,
+ * store and approve all of them.
  *
  * <p>To apply a plan in another process, store {@link #toJson()}. There, plan again with the same input and call {@link #requireSameAs}.
  * Reassignments, durability plans, offset resets and deletions depend on the moment of planning, so their features read them back with
  * {@code restorePlan}.
  */
 public interface Plan {
-    /** {@return whether the plan is free of problems that refuse it as a whole; it may be empty, or still need consent} */
+    /** {@return whether no problem blocks the plan as a whole; an executable plan may be empty, or still need consent} */
     boolean isExecutable();
 
-    /** {@return its problems, and what a reviewer should know} */
+    /** {@return the plan's problems, and warnings for its reviewer} */
     List<Finding> findings();
 
-    /** {@return the plan as text for people, in which a large plan counts what repeats; {@link #toJson()} has it all} */
+    /** {@return a human-readable plan; large plans summarize repeated entries, which {@link #toJson()} lists in full} */
     String describe();
 
     /** {@return a JSON object with {@code executable}, {@code fingerprint}, {@code facts} and the keys that {@code docs/json.md} lists} */
     String toJson();
 
     /**
-     * Returns what the fingerprint covers: the cluster, the ids of the topics, the changes, and the values that they start from. It leaves
-     * out secrets, and what traffic alone changes, such as sizes and log ends.
+     * Returns what the fingerprint covers: the cluster, the ids of the topics, the changes, and the values that they start from. Secrets
+     * are excluded, as are values that change with normal traffic, such as sizes and log end offsets.
      *
      * @return the values by subject, for example {@code partitions of topic orders} and {@code 6 -> 12}
      */
@@ -41,8 +41,8 @@ public interface Plan {
     }
 
     /**
-     * Checks that this plan makes the same changes, from the same values, as one that was approved, and has no new risk. It may also
-     * make changes that the approved plan left out only for lack of consent, or because consumers were running; its fingerprint then differs.
+     * Checks that this plan makes the same changes, from the same values, as one that was approved, and has no new risk. It may also make
+     * changes that the approved plan left out only for lack of consent, or because consumers were running; its fingerprint then differs.
      *
      * @param approvedJson the {@link #toJson()} of that plan
      * @throws PlanChangedException if it does not, or the JSON was edited; it says what differs

@@ -27,10 +27,10 @@ public final class PlanChangedException extends KafkaOperationException {
     }
 
     /**
-     * Refuses a plan that differs, for an implementation of {@link Plan#requireSameAs}.
+     * Throws if there are any differences. Intended for implementations of {@link Plan#requireSameAs}.
      *
-     * @param changes a clause for each difference
-     * @throws PlanChangedException if there is one
+     * @param changes a description of each difference
+     * @throws PlanChangedException if {@code changes} is not empty
      */
     public static void throwIfAny(List<String> changes) {
         if (!changes.isEmpty()) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the results of all operations, and the findings of all checks, have in common. */
+/** Common types for plans, operation results and findings. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.result;
