@@ -17,7 +17,7 @@ public final class ClusterReadException extends KafkaOperationException {
      * Creates an exception.
      *
      * @param gap what could not be read, and why
-     * @param cause what Kafka said, or {@code null}
+     * @param cause the underlying Kafka exception, or {@code null}
      */
     public ClusterReadException(Gap gap, @Nullable Throwable cause) {
         super(message(gap), cause);

@@ -21,8 +21,8 @@ public abstract class KafkaOperationException extends RuntimeException {
     /**
      * Creates an exception.
      *
-     * @param message what was not done, what was seen, what to do
-     * @param cause what Kafka said, or {@code null}
+     * @param message the failed operation, the observed state and the remedy
+     * @param cause the underlying Kafka exception, or {@code null}
      */
     protected KafkaOperationException(String message, @Nullable Throwable cause) {
         super(message, cause != null ? cause : Reasons.cause(message));

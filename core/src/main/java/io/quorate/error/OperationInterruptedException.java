@@ -2,8 +2,8 @@
 package io.quorate.error;
 
 /**
- * The calling thread was interrupted while it waited for the cluster. The thread's interrupt flag is set again. What had
- * been started on the cluster continues there.
+ * The calling thread was interrupted while it waited for the cluster. The thread's interrupt flag is set again. Operations already started
+ * on the cluster continue.
  */
 public final class OperationInterruptedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class OperationInterruptedException extends KafkaOperationException
     /**
      * Creates an exception.
      *
-     * @param what what was being waited for
+     * @param what a description of what the thread was waiting for
      */
     public OperationInterruptedException(String what) {
         super("Interrupted while waiting for " + what + ". Operations already started on the cluster continue.", null);
