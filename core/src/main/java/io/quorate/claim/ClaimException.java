@@ -8,7 +8,7 @@ import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;
 
-/** A claim could not be taken, or was lost. Whatever it was for has not begun, or has stopped before its next write. */
+/** A claim could not be acquired, or was lost. The operation that needed it did not start, or stopped before its next write. */
 public final class ClaimException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
@@ -21,12 +21,12 @@ public final class ClaimException extends KafkaOperationException {
         this.gap = gap;
     }
 
-    /** {@return the claims of others that are in the way; empty if the cause is another} */
+    /** {@return the conflicting claims of other holders; empty if the failure has a different cause} */
     public List<Claim> rivals() {
         return rivals;
     }
 
-    /** {@return why claims could not be read or written; empty if the cause is another} */
+    /** {@return why claims could not be read or written; empty if the failure has a different cause} */
     public Optional<Gap> gap() {
         return gap;
     }

@@ -38,10 +38,11 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps tools from working against each other. After {@link #enable()}, moves, durability runs, {@code unregister}, restarts and upgrades
- * claim the nodes that they work on, and respect the claims of others, as {@code RestartSafety} does. Your code can take claims too.
+ * Manages claims: expiring locks that prevent conflicting operations by different tools. After {@link #enable()}, reassignments, durability
+ * runs, {@code unregister}, restarts and upgrades claim the nodes that they work on, and respect the claims of others, as
+ * {@code RestartSafety} does. Your code can take claims too.
  *
- * <p>Claims are records in the topic {@value Claim#TOPIC}. A holder renews its claim six times within its expiry, at least every 5 s.
+ * <p>Claims are records in the topic {@value Claim#TOPIC}. A holder renews its claim six times per expiry period, at least every 5 s.
  * Expiry is judged by the clock of the topic's leader when a claim is taken, and by the local clock when claims are only read.
  *
  * <p>Needs {@code Quorate.connect}, {@code READ} on the topic, and {@code WRITE} to take or break a claim. Immutable and thread-safe: each
@@ -76,7 +77,7 @@ public final class Claims implements AutoCloseable {
      * {@return an instance that the caller closes; {@code Quorate.claims()} is simpler}
      * @param admin a client of the cluster
      * @param settings client settings of the same cluster; without them, claims are unreadable
-     * @param callTimeout for each call
+     * @param callTimeout the timeout of each call
      */
     public static Claims using(Admin admin, @Nullable Map<String, ?> settings, Duration callTimeout) {
         ClaimLog log = settings == null ? null : new ClaimLog(settings, Claim.TOPIC, "", callTimeout);
@@ -85,14 +86,14 @@ public final class Claims implements AutoCloseable {
 
     /**
      * {@return a copy whose claims name this holder, instead of the process id and the host}
-     * @param name for people; claims conflict even if they have the same holder
+     * @param name a human-readable holder name; claims conflict even if they have the same holder
      */
     public Claims heldBy(String name) {
         return new Claims(calls, log, notBlank("holder", name), expiry, parents, ignoresUnreadable);
     }
 
     /**
-     * {@return a copy whose claims end this long after their last renewal, instead of 30 s}
+     * {@return a copy whose claims expire this long after their last renewal; the default is 30 s}
      * @param duration 3 s to 30 days; keep it well above the time that Kafka needs to replace a dead leader
      */
     public Claims expiringAfter(Duration duration) {
@@ -100,8 +101,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return a copy that does not see this claim or those that it was taken under, and whose own claims are lost with it}
-     * @param claim a claim of yours
+     * {@return a copy that ignores the given claim and its parent claims, and whose own claims are lost if that claim is lost}
+     * @param claim a claim that the caller holds
      */
     public Claims under(HeldClaim claim) {
         List<HeldClaim> all = Stream.concat(parents.stream(), Stream.of(claim)).toList();
@@ -110,7 +111,7 @@ public final class Claims implements AutoCloseable {
 
     /**
      * Returns a copy with which runs and {@code RestartSafety} proceed while claims cannot be read or written, to repair an outage. Claims
-     * that can be read are still respected. Make sure that no other tool is at work.
+     * that can be read are still respected. Make sure that no other tool is operating on the cluster.
      *
      * @return the copy
      */
@@ -119,11 +120,11 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Opts the cluster in by creating the topic, with up to three replicas. Does nothing the second time. Runs that have already begun do
-     * not notice. To opt out, stop all holders and delete the topic. Needs {@code CREATE} and {@code DESCRIBE_CONFIGS} on it.
+     * Opts the cluster in by creating the topic, with up to three replicas. Idempotent. Runs that have already begun do not notice. To opt
+     * out, stop all holders and delete the topic. Needs {@code CREATE} and {@code DESCRIBE_CONFIGS} on it.
      *
-     * <p>A topic of an earlier release gets the settings that it lacks, such as {@code unclean.leader.election.enable=false}. Without {@code
-     * ALTER_CONFIGS}, a warning is logged instead.
+     * <p>A topic created by an earlier release gets the settings that it lacks, such as {@code unclean.leader.election.enable=false}.
+     * Without {@code ALTER_CONFIGS}, a warning is logged instead.
      *
      * @throws ClaimException if the topic could not be created, or exists and is not compacted
      */
@@ -152,7 +153,7 @@ public final class Claims implements AutoCloseable {
         }
     }
 
-    /** {@return the live claims, oldest first, without those of {@link #under}; none if the cluster has not opted in, and a gap if that is not known} */
+    /** {@return the live claims, oldest first, except those of {@link #under}; empty if claims are disabled, a gap if that is unknown} */
     public Observed<List<Claim>> observe() {
         try {
             // Runs proceed for a principal that cannot tell, so that they need no ACL. A reader must not take that for
@@ -169,17 +170,18 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return the state with its claims; sends no request unless it shows that the cluster has opted in}
-     * @param state as an observer read it
+     * {@return the state with the cluster's claims added; sends no request unless the state shows that claims are enabled}
+     * @param state the observed cluster state
      */
     public ClusterState addTo(ClusterState state) {
         return state.usesClaims() ? state.toBuilder().claims(observe()).build() : state;
     }
 
     /**
-     * Claims the whole cluster, for example for a maintenance window. No move or restart of another tool begins meanwhile.
+     * Claims the whole cluster, for example for a maintenance window. While the claim is held, no other tool starts a reassignment or
+     * restart.
      *
-     * @param purpose for people
+     * @param purpose a human-readable reason for the claim
      * @return the claim, which the caller closes
      * @throws ClaimException if a node is claimed, claims are unreadable, or the cluster has not opted in
      */
@@ -190,8 +192,8 @@ public final class Claims implements AutoCloseable {
     /**
      * Claims nodes, for example to replace a disk. No other tool moves their replicas, unregisters them, or restarts any node meanwhile.
      *
-     * @param nodeIds at least one
-     * @param purpose for people
+     * @param nodeIds the ids of the nodes to claim; at least one
+     * @param purpose a human-readable reason for the claim
      * @return the claim, which the caller closes
      * @throws ClaimException if one of them is claimed, claims are unreadable, or the cluster has not opted in
      */
@@ -203,10 +205,10 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Claims a role, to elect a leader among the instances of a service. It excludes only claims on the same role.
+     * Claims a role, to elect a leader among the instances of a service. It conflicts only with claims on the same role.
      *
-     * @param role its name
-     * @param purpose for people
+     * @param role the role name
+     * @param purpose a human-readable reason for the claim
      * @return the claim, which the caller closes
      * @throws ClaimException if the role is claimed, claims are unreadable, or the cluster has not opted in
      */
@@ -215,7 +217,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Ends the claim of another holder. Others can take it at once; a holder that is alive notices within 5 s, and stops.
+     * Revokes another holder's claim. Others can acquire it immediately; a live holder notices within 5 s and stops.
      *
      * @param id from {@link Claim#id()}
      * @return {@code false} if no such claim is live
@@ -239,13 +241,13 @@ public final class Claims implements AutoCloseable {
 
     /** Internal, public only for Quorate's runs: what a run is about to do with its nodes. */
     public enum Work {
-        /** Change them or their replicas. Excludes claims on the same nodes. */
+        /** Changes the nodes or their replicas. Conflicts with claims on the same nodes. */
         CHANGE,
-        /** Stop them. Excludes claims on any node, because two stops are only safe if they know of each other. */
+        /** Stops the nodes. Conflicts with claims on any node, because concurrent stops are safe only if they are coordinated. */
         STOP,
-        /** Start them. Excludes claims on the same nodes, but not if those are unreadable. */
+        /** Starts the nodes. Conflicts with claims on the same nodes, but proceeds if claims are unreadable. */
         START,
-        /** Start nodes that the run has left down. Nothing refuses that. */
+        /** Starts nodes that the run left stopped. Never blocked by a claim. */
         RECOVER
     }
 
@@ -253,8 +255,8 @@ public final class Claims implements AutoCloseable {
      * Internal, public only for Quorate's runs: takes the claim of a run, if the cluster has opted in.
      *
      * @param work what the run is about to do
-     * @param nodeIds its nodes; none for the whole cluster
-     * @param purpose for people
+     * @param nodeIds the ids of the affected nodes; empty for the whole cluster
+     * @param purpose a human-readable reason for the claim
      * @return the claim, or {@link HeldClaim#none()}
      * @throws ClaimException if the run must not proceed
      */

@@ -27,7 +27,7 @@ public final class HeldClaim implements AutoCloseable {
         this.announced = announced;
     }
 
-    /** {@return a claim that is always held and stored nowhere: what runs have without the opt-in, and a stand-in for unit tests} */
+    /** {@return a no-op claim that is always held and never stored; used by runs when claims are not enabled, and in unit tests} */
     public static HeldClaim none() {
         return NONE;
     }
@@ -37,20 +37,21 @@ public final class HeldClaim implements AutoCloseable {
         return lease == null ? "" : lease.id();
     }
 
-    /** {@return a number that is higher for each later claim in the topic, with which your own store can reject a former holder} */
+    /** {@return a fencing token that increases with each claim in the topic, so that your own store can reject a former holder} */
     public long token() {
         return lease == null ? -1 : lease.token();
     }
 
-    /** {@return whether it, and each claim that it was taken under, is still held; sends no request} */
+    /** {@return whether this claim and all of its parent claims are still held; sends no request} */
     public boolean isHeld() {
         return loss().isEmpty();
     }
 
     /**
-     * Throws unless it {@linkplain #isHeld() is held}. Call it before each write of your own.
+     * Throws unless the claim {@linkplain #isHeld() is held}. Call it before each write of your own.
      *
-     * @throws ClaimException if it has expired, was broken or closed, an earlier rival is live, or the topic has lost its record
+     * @throws ClaimException if it has expired, was broken or closed, an earlier conflicting claim is live, or the topic has lost its
+     *     record
      */
     public void requireHeld() {
         loss().ifPresent(loss -> {
@@ -72,7 +73,7 @@ public final class HeldClaim implements AutoCloseable {
                         .findFirst());
     }
 
-    /** Releases the claim. If that cannot be written within 5 s, it expires. Does nothing the second time. */
+    /** Releases the claim. If the release cannot be written within 5 s, the claim is left to expire. Idempotent. */
     @Override
     public void close() {
         if (lease != null) {

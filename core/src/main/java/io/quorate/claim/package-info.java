@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Claims, which keep tools from working against each other on one cluster. Start at {@link io.quorate.claim.Claims}. */
+/** Claims: expiring locks that prevent conflicting operations on a cluster. Start at {@link io.quorate.claim.Claims}. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.claim;
