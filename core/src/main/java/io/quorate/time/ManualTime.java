@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A clock for tests: it stands still until it is moved, and waiting moves it.
+ * A clock for tests that advances only when {@link #advance} or {@link #sleep} is called.
  *
  * <p>Thread-safe.
  */
@@ -18,9 +18,9 @@ public final class ManualTime implements Time {
     }
 
     /**
-     * Returns a clock that shows a given time.
+     * Returns a clock set to the given time.
      *
-     * @param start the time it shows until it is moved
+     * @param start the initial time
      * @return the clock
      */
     public static ManualTime startingAt(Instant start) {
@@ -37,7 +37,7 @@ public final class ManualTime implements Time {
         return elapsedNanos;
     }
 
-    /** Moves the clock by the duration instead of waiting. */
+    /** Advances the clock by the duration instead of blocking. */
     @Override
     public void sleep(Duration duration) {
         advance(duration);
@@ -46,7 +46,7 @@ public final class ManualTime implements Time {
     /**
      * Moves the clock forward.
      *
-     * @param duration by how much; not negative
+     * @param duration the amount to advance by; must not be negative
      * @throws IllegalArgumentException if {@code duration} is negative
      */
     public synchronized void advance(Duration duration) {

@@ -5,34 +5,30 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A clock and a way to wait. Tests replace it by {@link ManualTime}.
+ * An abstraction of the clock and of sleeping. Tests use {@link ManualTime}.
  *
  * <p>Thread-safe.
  */
 public interface Time {
-    /**
-     * Returns the time of day.
-     *
-     * @return now, by the wall clock
-     */
+    /** {@return the current wall-clock time} */
     Instant now();
 
     /**
-     * Returns a reading of a clock that never goes back; only differences mean anything.
+     * Returns the value of a monotonic clock. Only the difference between two values is meaningful.
      *
      * @return nanoseconds since an arbitrary moment
      */
     long nanos();
 
     /**
-     * Waits.
+     * Sleeps for the given duration.
      *
-     * @param duration how long; zero or less returns at once
+     * @param duration the time to sleep; returns immediately if zero or negative
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     void sleep(Duration duration) throws InterruptedException;
 
-    /** {@return the clock of this machine} */
+    /** {@return the system clock} */
     static Time system() {
         return SystemTime.INSTANCE;
     }
