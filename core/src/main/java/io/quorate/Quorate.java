@@ -110,12 +110,11 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Creates the clients for a cluster, which need not be running. An outage or a wrong password shows in the first call, with the
-     * address and the cause. Without TLS, this waits up to half a second to see which protocol the ports speak. Login modules and
-     * config providers are loaded with this thread's context class loader, whichever thread makes a call later. An
-     * application's settings for groups, transactions, acknowledgements, serializers and interceptors are ignored.
-     * A {@code client.id} reaches the brokers unchanged, so its quotas apply. The clients then register no MBeans, so that the
-     * application's clients with that id keep theirs.
+     * Creates the clients for a cluster, which need not be running. An outage or a wrong password is reported by the first call, with the
+     * address and the cause. Without TLS, this waits up to half a second to see which protocol the ports speak. Login modules and config
+     * providers are loaded with this thread's context class loader, whichever thread makes a call later. An application's settings for
+     * groups, transactions, acknowledgements, serializers and interceptors are ignored. A {@code client.id} reaches the brokers unchanged,
+     * so its quotas apply. The clients then register no MBeans, so that the application's clients with that id keep theirs.
      *
      * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or
      * {@code fetch.max.wait.ms} is kept, and config providers work. {@code enable.idempotence=false} is respected,
@@ -197,8 +196,8 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Checks the health of the cluster. Changes nothing. An unreachable cluster is reported as a finding, not as an exception. After
-     * {@code connect}, it holds a {@link io.quorate.observe.ConnectionDiagnosis}, for which a silent port adds about 4 s. To
-     * set your own thresholds, use {@link #health(HealthPolicy)}.
+     * {@code connect}, the finding includes a {@link io.quorate.observe.ConnectionDiagnosis}, for which an unresponsive port adds about 4
+     * s. To set your own thresholds, use {@link #health(HealthPolicy)}.
      *
      * @return the status, with every finding and its remedy
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -424,9 +423,9 @@ public final class Quorate implements AutoCloseable {
         /**
          * Sets the timeout of a single call to the cluster. The default is 10 s, which is longer than a leader election.
          *
-         * @param timeout more than zero
+         * @param timeout the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
@@ -446,8 +445,8 @@ public final class Quorate implements AutoCloseable {
 
         /**
          * Acknowledges that the principal may describe every topic, where that cannot be verified: without DESCRIBE on the cluster, or on a
-         * service that reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic refuse there. Topics that are
-         * known to be hidden are reported either way.
+         * service that reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic are refused in those cases.
+         * Topics that are known to be hidden are reported either way.
          *
          * @return this builder
          */

@@ -31,12 +31,12 @@ public final class QuorateConnector {
     QuorateConnector() {}
 
     /**
-     * Sets how long a single call to the cluster may take. If not set: the settings' {@code default.api.timeout.ms}; without that, 10 s
-     * or twice their {@code request.timeout.ms}, whichever is longer.
+     * Sets the timeout of a single call to the cluster. Defaults to {@code default.api.timeout.ms} from the client settings or, if that is
+     * absent, to 10 s or twice their {@code request.timeout.ms}, whichever is longer.
      *
-     * @param timeout more than zero
+     * @param timeout the timeout; must be positive
      * @return this connector
-     * @throws IllegalArgumentException if it is not more than zero
+     * @throws IllegalArgumentException if it is not positive
      */
     public QuorateConnector callTimeout(Duration timeout) {
         this.callTimeout = Durations.positive("callTimeout", timeout);
@@ -55,7 +55,7 @@ public final class QuorateConnector {
     }
 
     /**
-     * Acknowledges what {@link Quorate.Builder#assumeAllTopicsVisible()} does.
+     * Declares that the principal may describe every topic; see {@link Quorate.Builder#assumeAllTopicsVisible()}.
      *
      * @return this connector
      */
@@ -67,8 +67,8 @@ public final class QuorateConnector {
     /**
      * Connects as {@link Quorate#connect(String)} does.
      *
-     * @param bootstrapServers {@code HOST:PORT}, or several with commas between them
-     * @return the entry; close it
+     * @param bootstrapServers {@code HOST:PORT}, or a comma-separated list of them
+     * @return the connection, which the caller closes
      */
     public Quorate connect(String bootstrapServers) {
         return connect(Map.of(ClientSettings.BOOTSTRAP, requireNonNull(bootstrapServers, "bootstrapServers")));
@@ -77,8 +77,8 @@ public final class QuorateConnector {
     /**
      * Connects as {@link Quorate#connect(Map)} does.
      *
-     * @param settings of Kafka's clients, with {@code bootstrap.servers}
-     * @return the entry; close it
+     * @param settings Kafka client settings, with {@code bootstrap.servers}
+     * @return the connection, which the caller closes
      */
     public Quorate connect(Map<String, ?> settings) {
         Map<String, Object> diagnosed = Diagnoses.attachTo(settings);
@@ -102,8 +102,8 @@ public final class QuorateConnector {
     /**
      * Connects as {@link Quorate#connect(Properties)} does.
      *
-     * @param settings of Kafka's clients, with {@code bootstrap.servers}
-     * @return the entry; close it
+     * @param settings Kafka client settings, with {@code bootstrap.servers}
+     * @return the connection, which the caller closes
      */
     public Quorate connect(Properties settings) {
         return connect(CommandConfig.of(settings));
@@ -112,8 +112,8 @@ public final class QuorateConnector {
     /**
      * Connects as {@link Quorate#connect(Path)} does.
      *
-     * @param commandConfig properties, with {@code bootstrap.servers}
-     * @return the entry; close it
+     * @param commandConfig a properties file with client settings, including {@code bootstrap.servers}
+     * @return the connection, which the caller closes
      */
     public Quorate connect(Path commandConfig) {
         return connect(CommandConfig.read(commandConfig));
@@ -122,9 +122,9 @@ public final class QuorateConnector {
     /**
      * Connects as {@link Quorate#connect(String, Path)} does.
      *
-     * @param bootstrapServers the address, which wins over one in the file
-     * @param commandConfig properties
-     * @return the entry; close it
+     * @param bootstrapServers the address, which overrides the one in the file
+     * @param commandConfig a properties file with client settings
+     * @return the connection, which the caller closes
      */
     public Quorate connect(String bootstrapServers, Path commandConfig) {
         Map<String, Object> settings = new HashMap<>(CommandConfig.read(commandConfig));

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The place to start: {@link io.quorate.Quorate} leads to topics, groups, health, backups and the topology of a cluster.
- */
+/** The entry point: {@link io.quorate.Quorate} gives access to a cluster's topics, groups, health, backups and topology. */
 @NullMarked
 package io.quorate;
 
