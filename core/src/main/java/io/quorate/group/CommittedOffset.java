@@ -4,10 +4,10 @@ package io.quorate.group;
 import java.util.Optional;
 
 /**
- * The committed offset of a group in a partition: where it continues.
+ * The committed offset of a group for one partition.
  *
- * @param offset the next record that it reads
- * @param leaderEpoch the leader epoch of the record before it; empty if the committer did not say
- * @param metadata what the committer wrote beside it; often nothing
+ * @param offset the offset of the next record to consume
+ * @param leaderEpoch the leader epoch of the last consumed record; empty if the commit did not include it
+ * @param metadata the metadata stored with the commit; often empty
  */
 public record CommittedOffset(long offset, Optional<Integer> leaderEpoch, String metadata) {}

@@ -20,12 +20,12 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * A consumer group: its state, members, committed offsets and lag.
  *
- * @param groupId its id
- * @param type classic or consumer (KIP-848); unknown where the brokers do not say (before Kafka 3.8)
- * @param phase whether it is empty, stable, being rebalanced
- * @param members how many members it has; empty if it could not be described
- * @param partitions the partitions that it has commits for or that are assigned to its members, in order
- * @param assignedTopics the topics that its members read now; empty if it could not be described
+ * @param groupId the group id
+ * @param type classic or consumer (KIP-848); unknown if the brokers do not report it (before Kafka 3.8)
+ * @param phase the group state
+ * @param members the number of members; empty if it could not be described
+ * @param partitions the partitions that it has commits for or that are assigned to its members, sorted
+ * @param assignedTopics the topics currently assigned to its members; empty if the group could not be described
  */
 public record ConsumerGroup(
         String groupId,
@@ -41,12 +41,12 @@ public record ConsumerGroup(
     }
 
     /**
-     * A group of which nobody knows what its members read.
+     * Creates a group whose assigned topics are unknown.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @param type classic or consumer
-     * @param phase whether it is empty
-     * @param members how many members it has
+     * @param phase the group state
+     * @param members the number of members
      * @param partitions the partitions that it has commits for or that are assigned to its members
      */
     public ConsumerGroup(
@@ -59,14 +59,14 @@ public record ConsumerGroup(
     }
 
     /**
-     * Describes a group by Kafka's own type of state.
+     * Creates a group from Kafka's {@code GroupState}.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @param type classic or consumer
-     * @param state whether it is empty
-     * @param members how many members it has
+     * @param state the group state
+     * @param members the number of members
      * @param partitions the partitions that it has commits for or that are assigned to its members
-     * @param assignedTopics the topics that its members read now
+     * @param assignedTopics the topics currently assigned to its members
      * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
      */
     @Deprecated
@@ -81,12 +81,12 @@ public record ConsumerGroup(
     }
 
     /**
-     * A group of which nobody knows what its members read, by Kafka's own type of state.
+     * Creates a group from Kafka's {@code GroupState}, with unknown assigned topics.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @param type classic or consumer
-     * @param state whether it is empty
-     * @param members how many members it has
+     * @param state the group state
+     * @param members the number of members
      * @param partitions the partitions that it has commits for or that are assigned to its members
      * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
      */
@@ -101,21 +101,17 @@ public record ConsumerGroup(
     }
 
     /**
-     * Returns the state as Kafka's own type.
+     * Returns the state as Kafka's {@code GroupState}.
      *
      * @return the state
-     * @deprecated use {@link #phase()}: kafka-clients before 4.0 has no such type, and then this fails
+     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which lacks that type
      */
     @Deprecated
     public GroupState state() {
         return GroupState.parse(phase.toString());
     }
 
-    /**
-     * Returns the group for people.
-     *
-     * @return a line with its state, its members and its lag
-     */
+    /** {@return a human-readable line with the group's state, member count and lag} */
     public String describe() {
         return "group " + Text.printable(groupId) + ": " + phase + ", "
                 + (members.isPresent() ? Text.count(members.getAsInt(), "member") : "members unknown") + ", lag "
@@ -150,7 +146,7 @@ public record ConsumerGroup(
     }
 
     /**
-     * Adds up how far the group is behind.
+     * Returns the total lag of the group.
      *
      * @return the sum over all partitions; empty if its commits could not be read
      */
@@ -159,7 +155,7 @@ public record ConsumerGroup(
     }
 
     /**
-     * Adds up how far the group is behind in each topic.
+     * Returns the lag of the group per topic.
      *
      * @return the sums by topic, in alphabetical order; empty if its commits could not be read
      */

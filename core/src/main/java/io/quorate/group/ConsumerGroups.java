@@ -123,7 +123,7 @@ public final class ConsumerGroups {
     /**
      * Reads one group of any type, regardless of {@link Builder#groups}. Lists the groups only if it is not found by its id.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @return the group; unavailable with a {@code VANISHED} gap if it does not exist
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -134,7 +134,7 @@ public final class ConsumerGroups {
     /**
      * Reads one group of any type, and returns it as a human-readable table.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @return its state; a row for each partition with commit, log end, lag and owner; and what could not be read. A group
      *     that does not exist is reported in the text too; {@link #describeTableOrThrow} fails instead
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -146,7 +146,7 @@ public final class ConsumerGroups {
     /**
      * Like {@link #describeTable}, for a tool that must fail on a mistyped group id.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @return the table, followed by the details that could not be read, such as the log end of an offline partition
      * @throws io.quorate.error.ClusterReadException if the group does not exist, or it or its committed offsets could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -184,7 +184,7 @@ public final class ConsumerGroups {
     /**
      * Reads the groups of every type with their members. Groups of Connect workers have members without partitions.
      *
-     * @return the groups by id, in alphabetical order; a group that could not be described has its gap in its place
+     * @return the groups by id, in alphabetical order; a group that could not be described maps to a gap
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, Observed<GroupDescription>>> observeMembers() {
@@ -235,7 +235,7 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets which groups read with {@code isolation.level=read_committed}, which the brokers do not know. Their logs end at the
+         * Sets which groups read with {@code isolation.level=read_committed}, which the brokers do not know. Their lag is measured to the
          * last stable offset, where the oldest open transaction begins. The default is none.
          *
          * @param which tests a group id
@@ -259,8 +259,8 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Reads lag only for the groups that have, or may have, a commit or an assignment in one of these topics. The partitions
-         * of the other groups are unavailable as {@code NOT_ASKED}, which does not make the result partial. By default, lag is read for all.
+         * Reads lag only for the groups that have, or may have, a commit or an assignment in one of these topics. The partitions of the
+         * other groups are unavailable as {@code NOT_ASKED}, which does not make the result partial. By default, lag is read for all.
          *
          * @param topics their names
          * @return this builder

@@ -100,12 +100,12 @@ public final class GroupChanges {
     }
 
     /**
-     * Reads back a plan that another process made. It has the offsets that were shown, also if the target was "latest" or a time.
-     * {@link #apply} refuses it if it no longer holds, and says what has changed.
-     * Sends no request.
+     * Restores a plan that another process created. It keeps the planned offsets, even if the target was "latest" or a time. {@link #apply}
+     * refuses it if it is outdated, and reports what has changed. Sends no request.
      *
      * <p>A plan whose only problem was that the group had members can be read back, and applied once they have stopped. They may have
-     * read on meanwhile: a rewind then rereads more, and a plan that only skips leaves alone the partitions that have passed its target.
+     * consumed more in the meantime: a rewind then rereads more, and a plan that only skips leaves alone the partitions that have passed
+     * its target.
      *
      * @param json the result of {@link ResetPlan#toJson()}
      * @return the plan, with the same fingerprint
@@ -382,7 +382,7 @@ public final class GroupChanges {
          * Lets a reset by time read the record before each target, as after {@code Quorate.connect}, so that it skips no records
          * without a timestamp. Without this or READ on the topic, a plan notes where it could not check.
          *
-         * @param records of the same cluster
+         * @param records a record reader for the same cluster
          * @return this builder
          */
         public Builder checkWith(Records records) {

@@ -13,9 +13,9 @@ import org.apache.kafka.common.GroupType;
 /**
  * A group of any type, with its members.
  *
- * @param groupId its id
+ * @param groupId the group id
  * @param type classic, consumer, share or streams
- * @param phase where it is between being empty and being stable
+ * @param phase the group state
  * @param coordinator the node that coordinates it
  * @param members its members, by id
  */
@@ -29,9 +29,9 @@ public record GroupDescription(
     }
 
     /**
-     * Describes a group by Kafka's own type of state.
+     * Creates an instance from Kafka's {@code GroupState}.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @param type its type
      * @param state its state
      * @param coordinator the node that coordinates it
@@ -45,10 +45,10 @@ public record GroupDescription(
     }
 
     /**
-     * Returns the state as Kafka's own type.
+     * Returns the state as Kafka's {@code GroupState}.
      *
      * @return the state
-     * @deprecated use {@link #phase()}: kafka-clients before 4.0 has no such type, and then this fails
+     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which lacks that type
      */
     @Deprecated
     public GroupState state() {

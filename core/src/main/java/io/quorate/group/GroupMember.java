@@ -9,12 +9,12 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * A member of a group.
  *
- * @param memberId what the coordinator calls it
+ * @param memberId the member id
  * @param instanceId its {@code group.instance.id}; empty if it has none, always for share groups
  * @param clientId its {@code client.id}
- * @param host where it runs
- * @param rack its rack; empty if it has not said
- * @param assignment the partitions that it reads, in order; for Streams those of its active tasks
+ * @param host the host that the member runs on
+ * @param rack the member's rack; empty if it reported none
+ * @param assignment the assigned partitions, sorted; for Streams, those of the active tasks
  */
 public record GroupMember(
         String memberId,

@@ -4,9 +4,9 @@ package io.quorate.group;
 import java.util.Optional;
 
 /**
- * What a group has committed in one partition, and its lag there.
+ * The committed offset and lag of a group for one partition.
  *
- * @param commit where it continues; empty if it has committed nothing here
- * @param lag how far it is behind
+ * @param commit the committed offset; empty if there is none
+ * @param lag the lag
  */
 public record GroupPartition(Optional<CommittedOffset> commit, PartitionLag lag) {}

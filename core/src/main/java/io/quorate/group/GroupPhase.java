@@ -5,23 +5,23 @@ import java.util.Arrays;
 
 /** The state of a group, from empty to stable: Kafka's {@code GroupState}, for every version of kafka-clients. */
 public enum GroupPhase {
-    /** The coordinator did not say, or named one that is not among these. */
+    /** The coordinator reported no state, or an unrecognized one. */
     UNKNOWN("Unknown"),
-    /** The coordinator waits for the members to join again. */
+    /** The coordinator is waiting for the members to rejoin. */
     PREPARING_REBALANCE("PreparingRebalance"),
-    /** The members have joined and wait for their partitions. */
+    /** The members have joined and are waiting for their assignments. */
     COMPLETING_REBALANCE("CompletingRebalance"),
-    /** Each member has its partitions. */
+    /** Every member has its assignment. */
     STABLE("Stable"),
-    /** There is no such group any more. */
+    /** The group no longer exists. */
     DEAD("Dead"),
     /** The group has no members, but may have commits. */
     EMPTY("Empty"),
-    /** The coordinator decides who reads what (KIP-848). */
+    /** The coordinator is computing the target assignment (KIP-848). */
     ASSIGNING("Assigning"),
-    /** Members give up some partitions and take others (KIP-848). */
+    /** Members are revoking and acquiring partitions to reach the target assignment (KIP-848). */
     RECONCILING("Reconciling"),
-    /** A streams group cannot begin, for example because a topic is missing (KIP-1071). */
+    /** A streams group is not ready, for example because a topic is missing (KIP-1071). */
     NOT_READY("NotReady");
 
     private final String kafkaName;
@@ -31,10 +31,10 @@ public enum GroupPhase {
     }
 
     /**
-     * Reads what Kafka calls it.
+     * Parses Kafka's name for a group state.
      *
-     * @param kafkaName for example {@code PreparingRebalance}, in any case
-     * @return the phase; unknown if Kafka has a new one
+     * @param kafkaName for example {@code PreparingRebalance}, case-insensitive
+     * @return the phase; {@code UNKNOWN} if the name is not recognized
      */
     public static GroupPhase parse(String kafkaName) {
         return Arrays.stream(values())
@@ -43,11 +43,7 @@ public enum GroupPhase {
                 .orElse(UNKNOWN);
     }
 
-    /**
-     * Returns what Kafka calls it.
-     *
-     * @return for example {@code PreparingRebalance}
-     */
+    /** {@return Kafka's name for the state, for example {@code PreparingRebalance}} */
     @Override
     public String toString() {
         return kafkaName;

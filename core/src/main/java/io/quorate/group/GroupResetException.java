@@ -3,7 +3,7 @@ package io.quorate.group;
 
 import io.quorate.error.KafkaOperationException;
 
-/** The offsets of a group were not reset, or not all of them. */
+/** Thrown if an offset reset was refused or not fully applied. */
 public final class GroupResetException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
@@ -19,11 +19,7 @@ public final class GroupResetException extends KafkaOperationException {
         this.result = result;
     }
 
-    /**
-     * Returns the result.
-     *
-     * @return what was written and what was not
-     */
+    /** {@return the result, which shows which offsets were committed and which were not} */
     public ResetResult result() {
         return result;
     }

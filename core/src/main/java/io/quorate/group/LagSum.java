@@ -7,31 +7,31 @@ import java.util.Collection;
 /**
  * The lag of a group over several partitions. Unknown lag is reported as unknown, never as 0.
  *
- * @param offsets how far it is behind, where that is known; what is left of logs that begin after its commits is in it
- * @param lost how much retention took before the group had read it
- * @param withoutCommit partitions that it has no commit in
- * @param unknown partitions whose log ends could not be read
- * @param beyondEnd partitions whose log ends before the group's commit
+ * @param offsets the sum of the known lags; where the committed offset is below the log start offset, the remaining log is counted
+ * @param lost the number of offsets that retention deleted before the group consumed them
+ * @param withoutCommit the number of partitions without a committed offset
+ * @param unknown the number of partitions whose log offsets could not be read
+ * @param beyondEnd the number of partitions whose committed offset is beyond the log end offset
  */
 public record LagSum(long offsets, long lost, int withoutCommit, int unknown, int beyondEnd) {
     static final String LOST = "lost to retention";
 
     /**
-     * A lag where no log ends before a commit.
+     * Creates a sum in which no committed offset is beyond the log end offset.
      *
-     * @param offsets how far it is behind
-     * @param lost how much retention took
-     * @param withoutCommit partitions that it has no commit in
-     * @param unknown partitions whose log ends could not be read
+     * @param offsets the sum of the known lags
+     * @param lost the number of offsets that retention deleted before the group consumed them
+     * @param withoutCommit the number of partitions without a committed offset
+     * @param unknown the number of partitions whose log offsets could not be read
      */
     public LagSum(long offsets, long lost, int withoutCommit, int unknown) {
         this(offsets, lost, withoutCommit, unknown, 0);
     }
 
     /**
-     * Adds up.
+     * Sums the lag of the given partitions.
      *
-     * @param partitions the group in each partition
+     * @param partitions the group's committed offset and lag for each partition
      * @return the sum
      */
     public static LagSum of(Collection<GroupPartition> partitions) {
@@ -58,7 +58,7 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
     }
 
     /**
-     * Returns whether the sum is all there is to know.
+     * Returns whether the lag of every partition is known.
      *
      * @return {@code true} if every partition has a commit within a log whose end was read
      */
@@ -66,11 +66,7 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
         return withoutCommit == 0 && unknown == 0 && beyondEnd == 0;
     }
 
-    /**
-     * Returns it for people.
-     *
-     * @return for example {@code 12, and 1 partition without a commit}
-     */
+    /** {@return human-readable text, for example {@code 12, 1 partition without a committed offset}} */
     public String describe() {
         return describe(LOST);
     }

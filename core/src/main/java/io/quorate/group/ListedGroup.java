@@ -7,20 +7,20 @@ import org.apache.kafka.common.GroupType;
 /**
  * A group of any type, as a coordinator lists it.
  *
- * @param groupId its id
- * @param type classic, consumer (KIP-848), share (KIP-932) or streams (KIP-1071); unknown where the brokers do not say (before
- *     Kafka 3.8)
- * @param protocol what the members of a classic group are, for example {@code consumer} or {@code connect}; empty for a group
- *     that only commits
- * @param phase where it is between being empty and being stable
+ * @param groupId the group id
+ * @param type classic, consumer (KIP-848), share (KIP-932) or streams (KIP-1071); unknown if the brokers do not report it (before Kafka
+ *     3.8)
+ * @param protocol the protocol type of a classic group, for example {@code consumer} or {@code connect}; empty for a group that only
+ *     commits
+ * @param phase the group state
  */
 public record ListedGroup(String groupId, GroupType type, String protocol, GroupPhase phase) {
     /**
-     * Describes a group by Kafka's own type.
+     * Creates an instance from Kafka's {@code GroupState}.
      *
-     * @param groupId its id
+     * @param groupId the group id
      * @param type its type
-     * @param protocol what the members of a classic group are
+     * @param protocol the protocol type of a classic group
      * @param state its state
      * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
      */
@@ -30,10 +30,10 @@ public record ListedGroup(String groupId, GroupType type, String protocol, Group
     }
 
     /**
-     * Returns the state as Kafka's own type.
+     * Returns the state as Kafka's {@code GroupState}.
      *
      * @return the state
-     * @deprecated use {@link #phase()}: kafka-clients before 4.0 has no such type, and then this fails
+     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which lacks that type
      */
     @Deprecated
     public GroupState state() {

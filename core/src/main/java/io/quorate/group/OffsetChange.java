@@ -5,11 +5,11 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a reset changes in one partition.
+ * The change that an offset reset makes to one partition.
  *
  * @param partition the partition
- * @param from the commit that is there; empty if there is none. For a share group, its start offset plus the number of later offsets
- *     that it is done with
+ * @param from the current committed offset; empty if there is none. For a share group, its start offset plus the number of later offsets
+ *     that it has acknowledged
  * @param to the next offset that the group should read
  * @param logStart the first offset of the log when the plan was made; -1 if it could not be read
  * @param logEnd the end of the log when the plan was made; -1 if it could not be read
@@ -31,7 +31,7 @@ public record OffsetChange(TopicPartition partition, OptionalLong from, long to,
         return Math.max(0, Math.min(from.orElse(to), logEnd < 0 ? Long.MAX_VALUE : logEnd) - to);
     }
 
-    /** {@return one line for people} */
+    /** {@return one human-readable line} */
     public String describe() {
         String before = from.isPresent() ? String.valueOf(from.getAsLong()) : "no commit";
         String effect = skipped() > 0

@@ -18,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads and writes the files of {@code kafka-consumer-groups.sh --reset-offsets}, {@code --from-file} and {@code --export}. They have no
- * heading. A line is {@code topic,partition,offset} for one group, and {@code group,topic,partition,offset} for several. A file may
- * have 256 MiB, and a row 1,048,576 characters. Semicolons or tabs, as spreadsheets save them, are read too.
+ * header. A line is {@code topic,partition,offset} for one group, and {@code group,topic,partition,offset} for several. A file is limited
+ * to 256 MiB, and a row to 1,048,576 characters. Semicolons or tabs, as spreadsheets save them, are also accepted as separators.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
@@ -35,7 +35,7 @@ public final class OffsetsCsv {
      * @param groupId the group
      * @return the target of its reset
      * @throws IOException if the file cannot be read
-     * @throws IllegalArgumentException if a line is malformed, a partition is there twice, or the file has nothing for the group
+     * @throws IllegalArgumentException if a line is malformed, a partition is listed twice, or the file has nothing for the group
      */
     public static ResetTarget.Offsets read(Path file, String groupId) throws IOException {
         Map<String, ResetTarget.Offsets> groups = parse(file, Optional.of(groupId));
@@ -52,18 +52,18 @@ public final class OffsetsCsv {
      * @param file a file whose lines begin with the group
      * @return the target of each group, by id
      * @throws IOException if the file cannot be read
-     * @throws IllegalArgumentException if a line is malformed, a partition is there twice, or the file is empty
+     * @throws IllegalArgumentException if a line is malformed, a partition is listed twice, or the file is empty
      */
     public static Map<String, ResetTarget.Offsets> read(Path file) throws IOException {
         return parse(file, Optional.empty());
     }
 
     /**
-     * Writes the offsets that a plan would commit. A plan for {@link ResetTarget.Current} exports where the group is.
+     * Writes the offsets that a plan would commit. A plan for {@link ResetTarget.Current} exports the current committed offsets.
      *
      * @param plan the plan
      * @return lines of {@code topic,partition,offset}
-     * @throws IllegalArgumentException if the plan is refused or may miss hidden commits; members in the group are no obstacle
+     * @throws IllegalArgumentException if the plan is refused or may miss hidden commits; active members do not prevent an export
      */
     public static String of(ResetPlan plan) {
         return lines(plan, "");
@@ -74,7 +74,7 @@ public final class OffsetsCsv {
      *
      * @param plans the plans
      * @return lines of {@code group,topic,partition,offset}
-     * @throws IllegalArgumentException if a plan is refused or may miss hidden commits; members in the group are no obstacle
+     * @throws IllegalArgumentException if a plan is refused or may miss hidden commits; active members do not prevent an export
      */
     public static String of(List<ResetPlan> plans) {
         return plans.stream()

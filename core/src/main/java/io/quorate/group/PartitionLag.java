@@ -4,56 +4,56 @@ package io.quorate.group;
 import io.quorate.cluster.Gap;
 
 /**
- * How far a group is behind in one partition, or why that is not known. A group without a commit, and an end that
- * nobody could read, are not a lag of 0.
+ * The lag of a group on one partition, or the reason why it is unknown. A missing committed offset or an unreadable log end offset is never
+ * reported as a lag of 0.
  *
- * <p>The lag is counted in offsets. A topic with transactions has markers in its log that no consumer gets, so a group
- * that has read everything may keep a small lag forever.
+ * <p>The lag is counted in offsets. A topic with transactions has markers in its log that consumers never receive, so a group that has read
+ * everything may keep a small lag forever.
  */
 public sealed interface PartitionLag {
     /**
-     * The group has something, or nothing, left to read.
+     * A known lag, which may be 0.
      *
-     * @param offsets from its commit to the end of the log
+     * @param offsets the log end offset minus the committed offset
      */
     record Lag(long offsets) implements PartitionLag {}
 
     /**
-     * The group was assigned the partition, or has commits in others of the same topic, and has committed nothing in this one. It begins
-     * where {@code auto.offset.reset} says, which only its clients know.
+     * The group has no committed offset for this partition, but is assigned it or has offsets for other partitions of the topic. Its
+     * starting position depends on {@code auto.offset.reset}, which only its clients know.
      */
     record NoCommit() implements PartitionLag {}
 
     /**
-     * The log begins after what the group wanted to read next: retention was faster than the group.
+     * The committed offset is below the log start offset: retention deleted records before the group consumed them.
      *
-     * @param lost from its commit to the start of the log
-     * @param remaining from the start of the log to its end
+     * @param lost the log start offset minus the committed offset
+     * @param remaining the log end offset minus the log start offset
      */
     record BelowLogStart(long lost, long remaining) implements PartitionLag {}
 
     /**
-     * The log ends before what the group wants to read next: it has lost its end, by an unclean leader election or a disk that was restored,
-     * or the topic was made again. What comes until the commit is reached again will not be read.
+     * The committed offset is beyond the log end offset: the log was truncated by an unclean leader election or a disk restore, or the
+     * topic was recreated. New records are skipped until the log reaches the committed offset again.
      *
-     * @param missing from the end of the log to the commit
+     * @param missing the committed offset minus the log end offset
      */
     record BeyondLogEnd(long missing) implements PartitionLag {}
 
     /**
      * The start or the end of the log could not be read, or a pending transaction may replace a commit that is below the log start.
      *
-     * @param gap why, for example that the partition has no leader or that the topic was deleted
+     * @param gap the cause, for example that the partition has no leader or that the topic was deleted
      */
     record EndUnknown(Gap gap) implements PartitionLag {}
 
     /**
      * Computes a lag.
      *
-     * @param committed the next offset to read; read before the ends, or the group may seem to be ahead of its log
+     * @param committed the committed offset; fetch it before the log offsets, or it may appear to be beyond the log end
      * @param logStart the first offset of the log
      * @param logEnd the offset that the next record will get
-     * @return lag, below log start, or beyond log end
+     * @return a {@link Lag}, {@link BelowLogStart} or {@link BeyondLogEnd}
      */
     static PartitionLag between(long committed, long logStart, long logEnd) {
         if (committed > logEnd) {

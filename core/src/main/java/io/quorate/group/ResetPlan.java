@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /**
  * The changes of an offset reset, or the reasons why it is refused. Nothing has been changed yet.
  *
- * @param request what was asked for
- * @param changes what happens in each partition, in order
+ * @param request the reset request
+ * @param changes the change to each partition, in order
  * @param problems the reasons to refuse it; empty if it can be applied
  * @param notes human-readable caveats, which do not prevent applying it
  */
@@ -33,8 +33,8 @@ public record ResetPlan(
     /**
      * Creates a plan without notes.
      *
-     * @param request what was asked for
-     * @param changes what happens in each partition
+     * @param request the reset request
+     * @param changes the change to each partition
      * @param problems the reasons to refuse it
      */
     public ResetPlan(ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems) {

@@ -9,36 +9,36 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
 /**
- * Why a reset is refused.
+ * A reason why an offset reset was refused or failed.
  *
- * @param kind what is wrong
+ * @param kind the kind of problem
  * @param subject the group or the partition
- * @param detail what was seen, and what to do
+ * @param detail the details and the remedy
  */
 public record ResetProblem(Kind kind, String subject, String detail) implements Finding {
     /**
-     * What is wrong.
+     * The kind of problem.
      *
      * <p>Later releases may add constants.
      */
     public enum Kind {
         /** There is no such group. */
         GROUP_MISSING,
-        /** It has members, which would not notice, or commit over it. */
+        /** The group has active members, which would ignore or overwrite the new offsets. */
         GROUP_NOT_EMPTY,
-        /** It is a group that reads no partitions, or this kafka-clients cannot write where one of its type is. */
+        /** The group does not consume partitions, or this kafka-clients version cannot alter the offsets of its group type. */
         WRONG_TYPE,
         /** The offset is not in the log. */
         OUT_OF_RANGE,
         /** The time is in the future, or after the last record of every partition. */
         AFTER_LAST_RECORD,
-        /** There is no commit to count from. */
+        /** The target is relative to the committed offset, and there is none. */
         NO_COMMIT,
         /** There is nothing to reset. */
         NOTHING_MEANT,
-        /** The commit, the topic or the cluster is not the one of the plan. */
+        /** The committed offset, the topic or the cluster has changed since the plan was created. */
         MOVED_SINCE,
-        /** It could not be read, so nothing is done. */
+        /** Required state could not be read, so nothing is changed. */
         UNREADABLE,
         /** Kafka did not confirm the new commit. After a timeout it may still take effect, and the detail says so. */
         NOT_WRITTEN

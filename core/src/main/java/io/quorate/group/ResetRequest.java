@@ -51,7 +51,7 @@ public final class ResetRequest {
     public enum OutOfRange {
         /** Refuse the plan. */
         REFUSE,
-        /** Take the start or the end of the log in its place. */
+        /** Use the log start or log end offset instead. */
         CLAMP
     }
 
@@ -59,7 +59,7 @@ public final class ResetRequest {
      * Returns a builder.
      *
      * @param groupId the group
-     * @param target where it should continue
+     * @param target the offsets to reset to
      * @return the builder
      */
     public static Builder builder(String groupId, ResetTarget target) {
@@ -233,8 +233,8 @@ public final class ResetRequest {
         }
 
         /**
-         * Allows {@code Offset}, {@code Offsets} and {@code Shift} in partitions whose leader is offline or cannot tell the end of its
-         * log. If the offset turns out to be outside the log, {@code auto.offset.reset} decides where the group resumes.
+         * Allows {@code Offset}, {@code Offsets} and {@code Shift} in partitions whose leader is offline or cannot report its log end
+         * offset. If the offset turns out to be outside the log, {@code auto.offset.reset} decides where the group resumes.
          *
          * @return this builder
          */

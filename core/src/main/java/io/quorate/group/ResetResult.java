@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The result of a reset of offsets.
+ * The result of an offset reset.
  *
- * @param plan what was planned
+ * @param plan the plan
  * @param applied the partitions whose commits were written
- * @param problems why the others were not, or not for certain; if something was wrong before the first write, nothing was written
+ * @param problems why the other offsets were not written or not confirmed; a problem found before the first write prevents all writes
  */
 public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<ResetProblem> problems)
         implements OperationResult {
@@ -29,11 +29,7 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
         return problems.isEmpty();
     }
 
-    /**
-     * Returns the result for people.
-     *
-     * @return how many partitions were written, and a line for each problem
-     */
+    /** {@return human-readable text with the number of partitions reset and a line for each problem} */
     @Override
     public String describe() {
         long unknown = problems.stream()
@@ -59,9 +55,9 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
     }
 
     /**
-     * Does nothing if everything was written.
+     * Throws unless all offsets were written.
      *
-     * @throws GroupResetException if something was not; its message lists all reasons
+     * @throws GroupResetException if the reset is incomplete; its message lists all reasons
      */
     public void throwIfIncomplete() {
         if (!isComplete()) {

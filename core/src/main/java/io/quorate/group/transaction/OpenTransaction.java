@@ -13,13 +13,13 @@ import org.apache.kafka.common.TopicPartition;
  * A transaction that is open in a partition. Consumers with {@code isolation.level=read_committed} get nothing after its first record
  * until it ends.
  *
- * @param partition where it is open
- * @param writer who began it
- * @param standing what its coordinator knows of it
- * @param firstOffset its first record in the partition
- * @param since when it began, or when it last wrote there if its coordinator does not know it
- * @param waitingGroups groups that have committed nothing beyond its first record: they wait for it, or will when they get there, if
- *     they read committed records; the brokers do not know which do
+ * @param partition the partition
+ * @param writer the producer that started the transaction
+ * @param standing the state of the transaction according to its coordinator
+ * @param firstOffset the offset of its first record in the partition
+ * @param since its start time or, if the coordinator does not know the transaction, the time of its last write to the partition
+ * @param waitingGroups the groups whose committed offset is at or before {@code firstOffset}. Those that use {@code read_committed} are or
+ *     will be blocked; brokers do not know a group's isolation level
  */
 public record OpenTransaction(
         TopicPartition partition,
@@ -29,20 +29,20 @@ public record OpenTransaction(
         Instant since,
         Set<String> waitingGroups) {
     /**
-     * A producer as a partition knows it.
+     * A producer, as recorded in the producer state of a partition.
      *
-     * @param producerId its id
-     * @param epoch its epoch
+     * @param producerId the producer id
+     * @param epoch the producer epoch
      * @param coordinatorEpoch the epoch of the coordinator that last wrote a marker for it; 0 if there was none
      * @param transactionalId its {@code transactional.id}; empty if no coordinator knows the producer
      */
     public record Writer(long producerId, int epoch, int coordinatorEpoch, Optional<String> transactionalId) {}
 
-    /** What the coordinator of a transaction knows of it. */
+    /** The state of a transaction according to its coordinator. */
     public enum Standing {
-        /** It is open there, too: the producer may end it, or the coordinator does after {@code transaction.timeout.ms}. */
+        /** Open on the coordinator too: the producer can end it, or the coordinator aborts it after {@code transaction.timeout.ms}. */
         ONGOING,
-        /** It is not open there, so nobody will ever end it: it hangs. */
+        /** Open in the partition but not on the coordinator, so it will never complete. */
         HANGING,
         /** Not every coordinator answered, or the principal may not describe every transactional id. */
         UNKNOWN
@@ -54,10 +54,10 @@ public record OpenTransaction(
     }
 
     /**
-     * Returns it for people.
+     * Returns a human-readable description.
      *
-     * @param now the time to count from
-     * @return for example {@code orders-3 from offset 17: HANGING for 42 min, producer 4001 epoch 2, groups that wait: [billing]}
+     * @param now the current time, used to compute the age
+     * @return for example {@code orders-3 from offset 17: HANGING for 42 min, producer 4001 epoch 2, blocked groups: [billing]}
      */
     public String describe(Instant now) {
         return partition + " from offset " + firstOffset + ": " + standing + " for "

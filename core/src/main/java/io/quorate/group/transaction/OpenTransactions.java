@@ -30,20 +30,20 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Finds transactions that have been open for long. It changes nothing in the cluster; {@link TransactionChanges} does.
+ * Finds long-running and hanging transactions. It changes nothing in the cluster; {@link TransactionChanges} does.
  *
  * <ol>
- *   <li>A partition with an open transaction ends earlier for readers of committed records than for others. Both ends are asked for, of
- *       all partitions in requests of at most 1000; only where they differ is more to find out.
- *   <li>There the leader tells which producers have a transaction open, and the coordinators whether they know of it.
- *   <li>Groups are read only if there is something to wait for.
+ *   <li>An open transaction holds the last stable offset below the high watermark. Both offsets are fetched for all partitions, at most
+ *       1000 per request, and only partitions where they differ are examined further.
+ *   <li>Their leaders report the producers with open transactions, which are then checked against the transaction coordinators.
+ *   <li>Groups are read only if such a transaction is found.
  * </ol>
  *
  * <p>Needs Kafka 3.0, {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without the last, a transaction that no
  * coordinator lists is {@code UNKNOWN}, not hanging. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class OpenTransactions {
-    /** {@code transaction.max.timeout.ms} is 15 min by default, and a coordinator looks for what is over every 10 s. */
+    /** The default age threshold: exceeds the default {@code transaction.max.timeout.ms} (15 min) plus the 10 s expiry check. */
     public static final Duration LONGER_THAN_ALLOWED = Duration.ofMinutes(16);
 
     private final AdminCalls calls;
@@ -63,9 +63,9 @@ public final class OpenTransactions {
     }
 
     /**
-     * Returns one with default settings.
+     * Returns a reader with default settings.
      *
-     * @param admin a client of the cluster; stays the caller's
+     * @param admin a client of the cluster; the caller closes it
      * @return the reader
      */
     public static OpenTransactions using(Admin admin) {
@@ -75,7 +75,7 @@ public final class OpenTransactions {
     /**
      * Returns a builder.
      *
-     * @param admin a client of the cluster; stays the caller's
+     * @param admin a client of the cluster; the caller closes it
      * @return the builder
      */
     public static Builder builder(Admin admin) {
@@ -83,9 +83,9 @@ public final class OpenTransactions {
     }
 
     /**
-     * Looks once. Blocks at most a few call time-outs.
+     * Reads the open transactions once. Blocks for a few call timeouts at most.
      *
-     * @return the transactions by partition, in order; partial if some partitions could not be looked at
+     * @return the transactions by partition, in order; partial if some partitions could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<OpenTransaction>> observe() {
@@ -183,7 +183,7 @@ public final class OpenTransactions {
         }
 
         /**
-         * Sets the deadline of each single call. If not set, 10 s.
+         * Sets the timeout of each call. The default is 10 s.
          *
          * @param timeout more than zero
          * @return this builder
@@ -211,9 +211,9 @@ public final class OpenTransactions {
         }
 
         /**
-         * Sets which topics are looked at. If not set, all, that of the commits included: groups of transactional applications wait there.
+         * Sets the topics to check. The default is all, including {@code __consumer_offsets}, where transactional groups can be blocked.
          *
-         * @param wanted tells by name
+         * @param wanted tests a topic name
          * @return this builder
          */
         public Builder topics(Predicate<String> wanted) {
@@ -222,7 +222,7 @@ public final class OpenTransactions {
         }
 
         /**
-         * Sets the clock. If not set, the system's.
+         * Sets the clock. The default is the system clock.
          *
          * @param clock the clock
          * @return this builder

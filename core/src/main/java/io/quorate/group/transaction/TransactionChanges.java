@@ -23,7 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Ends transactions that were left open, by a plan.
+ * Plans and applies the abort of transactions that were left open.
  *
  * <pre>{@code
  * List<OpenTransaction> hanging = OpenTransactions.using(admin).observe().orElseThrow().stream()
@@ -35,7 +35,7 @@ import org.apache.kafka.common.KafkaException;
  * transactions.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>Needs Kafka 3.0, and {@code CLUSTER_ACTION} on the cluster for what hangs, {@code WRITE} on the transactional id for others.
+ * <p>Needs Kafka 3.0, {@code CLUSTER_ACTION} on the cluster for hanging transactions, and {@code WRITE} on the transactional id for others.
  * Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TransactionChanges {
@@ -46,32 +46,32 @@ public final class TransactionChanges {
     }
 
     /**
-     * Returns one whose calls have a deadline of 10 s each.
+     * Returns an instance with a call timeout of 10 s.
      *
-     * @param admin a client of the cluster; stays the caller's
-     * @return the changes
+     * @param admin a client of the cluster; the caller closes it
+     * @return the instance
      */
     public static TransactionChanges using(Admin admin) {
         return using(admin, Duration.ofSeconds(10));
     }
 
     /**
-     * Returns one with a deadline of your own.
+     * Returns an instance with the given call timeout.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the deadline of each call
-     * @return the changes
-     * @throws IllegalArgumentException if the deadline is not more than zero
+     * @param callTimeout the timeout of each call
+     * @return the instance
+     * @throws IllegalArgumentException if the timeout is not more than zero
      */
     public static TransactionChanges using(Admin admin, Duration callTimeout) {
         return new TransactionChanges(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)));
     }
 
     /**
-     * Plans to end transactions. Changes nothing.
+     * Plans the abort of transactions. Changes nothing.
      *
-     * @param chosen those to end
-     * @return what would happen, and everything that stands against it
+     * @param chosen the transactions to abort
+     * @return the plan, with every reason to refuse it
      */
     public TransactionPlan plan(List<OpenTransaction> chosen) {
         TransactionPlan plan = TransactionPlan.of(chosen);
@@ -97,11 +97,11 @@ public final class TransactionChanges {
     }
 
     /**
-     * Ends the transactions of a plan, unless it has problems: then nothing is done. One that has ended since is left alone, and so is the
-     * next one of the same producer.
+     * Aborts the transactions of a plan. Does nothing if the plan has problems. A transaction that has completed since planning is skipped,
+     * and a later transaction of the same producer is not affected.
      *
      * @param plan the plan
-     * @return what was ended, and why the rest was not
+     * @return the transactions that ended, and why the others did not
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TransactionResult apply(TransactionPlan plan) {

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Which transactions will be ended, and which not. Nothing has been changed yet. Their records are never read by readers of committed
- * records.
+ * A plan to abort transactions. Nothing has been changed yet. Consumers with {@code isolation.level=read_committed} never receive the
+ * records of an aborted transaction.
  *
- * @param ends the transactions that will be ended
- * @param problems everything that stands against it; empty if it can be applied
+ * @param ends the transactions to abort
+ * @param problems the reasons to refuse the plan; empty if it can be applied
  */
 public record TransactionPlan(List<OpenTransaction> ends, List<String> problems) implements Plan {
     /** Copies the lists. */
@@ -77,11 +77,7 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
         return "transaction of producer " + open.writer().producerId() + " in " + open.partition();
     }
 
-    /**
-     * Returns all of it for people.
-     *
-     * @return a line for each problem, transaction and warning
-     */
+    /** {@return human-readable text with a line for each problem, transaction and warning} */
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();

@@ -10,10 +10,10 @@ import io.quorate.result.OperationResult;
 import java.util.List;
 
 /**
- * Which transactions of a plan were ended, and which were not.
+ * The result of applying a {@link TransactionPlan}.
  *
- * @param ended the transactions that were ended, or had ended by themselves
- * @param left why the others were not; those of a refused plan have no gap each
+ * @param ended the transactions that were aborted or had already completed
+ * @param left why the others were not aborted; a refused plan has a gap per problem, not per transaction
  */
 public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) implements OperationResult {
     /** Copies the lists. */
@@ -22,11 +22,7 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
         left = List.copyOf(left);
     }
 
-    /**
-     * Returns whether everything was ended.
-     *
-     * @return whether
-     */
+    /** {@return whether every transaction in the plan has ended} */
     public boolean isComplete() {
         return left.isEmpty();
     }

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Transactions that stay open and hold back everybody who reads committed records: found, told, and ended by a plan.
- */
+/** Finds, reports and aborts transactions that stay open and block {@code read_committed} consumers. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.group.transaction;
