@@ -13,38 +13,38 @@ import java.util.stream.Collectors;
 /**
  * A broker whose replicas are out of sync, and the likely causes.
  *
- * @param nodeId which
+ * @param nodeId the broker id
  * @param partitions how many of its replicas are out of sync
- * @param lasting for how long it has had such replicas, as far as that was watched; zero at the first look
- * @param missingBytes what its replicas lack, by the sizes in the log dirs; zero where that is not known
- * @param causes what explains it; at least one
+ * @param lasting how long it has been observed with out-of-sync replicas; zero on the first poll
+ * @param missingBytes the bytes by which its replicas are behind, based on log dir sizes; zero if unknown
+ * @param causes the likely causes; at least one
  */
 public record BehindBroker(int nodeId, int partitions, Duration lasting, long missingBytes, Set<Cause> causes) {
-    /** What explains that replicas are out of sync, the surest first. */
+    /** The possible causes of out-of-sync replicas, the most certain first. */
     public enum Cause {
         /** The broker is fenced or not registered. */
         BROKER_DOWN(
                 "is offline",
                 "Start the broker, or reassign its replicas if it is permanently lost. " + DiskRemedies.BEFORE_START),
-        /** The broker is listed as online and does not follow the metadata log. */
+        /** The broker is listed as online but is not fetching the metadata log. */
         BROKER_SILENT("is not fetching the metadata log", "Check whether the broker is hung or disconnected."),
-        /** The broker was not online a while ago, and has not caught up since. */
+        /** The broker was recently offline and has not caught up yet. */
         RESTARTED(
                 "has just restarted and is catching up",
                 "Wait until the broker has caught up before restarting another."),
         /** A log dir of the broker failed. */
         LOG_DIR_FAILED("has a failed log dir", DiskRemedies.FAILED),
-        /** A log dir of the broker is all but full. */
+        /** A log dir of the broker is almost full. */
         LOG_DIR_FULL("has a log dir that is almost full", DiskRemedies.FREE_SPACE),
         /** A replication throttle is set for the replica or for its leader. */
         THROTTLED("is limited by a replication throttle", "Remove or raise the throttle."),
-        /** The partition is being reassigned, and this replica is not one of the new. */
+        /** The partition is being reassigned, and this replica is not one of those being added. */
         REASSIGNMENT("is part of a reassignment", "Wait for the reassignment to complete, or check why it is stuck."),
-        /** The replica has much less than the others and catches up. */
+        /** The replica is much smaller than the others and is catching up. */
         FAR_BEHIND(
                 "has a large backlog to replicate",
                 "Wait; if the lag does not shrink, check the disk and the network."),
-        /** Nothing that can be seen through Admin explains it. */
+        /** The Admin API shows no cause. */
         UNEXPLAINED(
                 "is online, and the Admin API shows no cause",
                 "Check the broker's log for replica fetcher errors, and the network between the brokers.");
@@ -57,7 +57,7 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
             this.remedy = remedy;
         }
 
-        /** {@return what to do about it; a sentence} */
+        /** {@return the remedy, as a sentence} */
         public String remedy() {
             return remedy;
         }
@@ -74,7 +74,7 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
         return Collections.unmodifiableSet(copy);
     }
 
-    /** {@return it as a sentence for people} */
+    /** {@return a human-readable sentence} */
     public String describe() {
         return "Broker " + nodeId + " is out of sync in " + Text.count(partitions, "partition")
                 + (lasting.isZero() ? "" : " for " + Text.duration(lasting))

@@ -8,18 +8,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Problems of brokers.
+ * Health findings about brokers.
  *
- * <p>A restart is told from a crash by when the broker last fetched the metadata log. A monitor sees a shutdown only if
- * it polls within half of {@code broker.session.timeout.ms}. A restarting broker still counts as missing. With
- * ZooKeeper, and before Kafka 4.0, a broker that is down is "not registered".
+ * <p>A restart is distinguished from a crash by when the broker last fetched the metadata log. A monitor sees a shutdown only if it polls
+ * within half of {@code broker.session.timeout.ms}. A restarting broker still counts as missing. With ZooKeeper, and before Kafka 4.0, a
+ * broker that is down is "not registered".
  */
 public sealed interface BrokerFinding extends HealthFinding {
     /**
-     * A broker that should be there and is not.
+     * An expected broker that is not online.
      *
-     * @param nodeId which
-     * @param state how it is seen instead
+     * @param nodeId the broker id
+     * @param state its observed state
      */
     record Missing(int nodeId, Absence state) {
         @Override
@@ -28,15 +28,15 @@ public sealed interface BrokerFinding extends HealthFinding {
         }
     }
 
-    /** How a broker that is not online is seen. */
+    /** The observed state of a broker that is not online. */
     enum Absence {
-        /** It is registered, and the controller does not let it lead: it is dead, if nothing more is known. */
+        /** The broker is registered but fenced, and is presumed dead in the absence of other evidence. */
         FENCED("fenced"),
-        /** It was shut down and not killed: it followed the metadata log until it was fenced. */
+        /** The broker was shut down rather than killed: it fetched the metadata log until it was fenced. */
         SHUT_DOWN("shut down"),
-        /** It is fenced and follows the metadata log: it starts, or has shut down within the last seconds. */
+        /** The broker is fenced but fetching the metadata log: it is starting, or shut down in the last few seconds. */
         STARTING("starting or shutting down"),
-        /** It holds replicas or is expected, and the cluster does not list it. */
+        /** The broker hosts replicas or is expected, but the cluster does not list it. */
         NOT_REGISTERED("not registered");
 
         private final String words;
@@ -47,10 +47,10 @@ public sealed interface BrokerFinding extends HealthFinding {
     }
 
     /**
-     * Brokers are not online that should be.
+     * Expected brokers are offline.
      *
-     * @param brokers which, by node id
-     * @param tolerated how many may be gone before it is critical
+     * @param brokers the missing brokers, ordered by node id
+     * @param tolerated how many may be down before the finding is critical
      */
     record BrokersMissing(List<Missing> brokers, int tolerated) implements BrokerFinding {
         /** Copies the brokers. */
@@ -95,11 +95,11 @@ public sealed interface BrokerFinding extends HealthFinding {
     }
 
     /**
-     * Brokers are listed as online and do not follow the metadata log any more: dead a moment ago, hung, or cut off. The
-     * broker list tells it only when {@code broker.session.timeout.ms} (9 s by default) is over.
+     * Brokers are listed as online but have stopped fetching the metadata log: they have just crashed, are hung, or are disconnected. The
+     * broker list reflects this only after {@code broker.session.timeout.ms} (9 s by default).
      *
-     * @param brokers which, by node id
-     * @param longest how long the worst has been silent
+     * @param brokers the broker ids
+     * @param longest the longest time for which any of them has not been caught up
      */
     record BrokersSilent(List<Integer> brokers, Duration longest) implements BrokerFinding {
         /** Copies the brokers. */
@@ -142,10 +142,10 @@ public sealed interface BrokerFinding extends HealthFinding {
     }
 
     /**
-     * Brokers are registered, gone for long and not needed: new partitions are still placed on them.
+     * Brokers that host no replicas and have long been fenced are still registered, so new partitions can be placed on them.
      *
-     * @param brokers which, by node id
-     * @param after how long a broker must be gone to count
+     * @param brokers the broker ids
+     * @param after how long a broker must be fenced to be reported
      */
     record StaleRegistrations(List<Integer> brokers, Duration after) implements BrokerFinding {
         /** Copies the brokers. */

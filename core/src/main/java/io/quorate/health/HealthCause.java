@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A finding together with those that follow from it: a dead broker makes partitions under-replicated and a quorum of combined nodes
- * degraded, and is one thing to fix.
+ * A root-cause finding and the findings that result from it. For example, one failed broker causes under-replicated partitions and, with
+ * combined nodes, a degraded quorum.
  *
- * @param finding what is to be fixed
- * @param effects what follows from it and goes when it is fixed; mostly none
+ * @param finding the root cause
+ * @param effects the resulting findings, which clear when the cause is fixed; usually empty
  */
 public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
     private static final Comparator<HealthCause> WORST_FIRST =
@@ -33,7 +33,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
         return effects.stream().map(HealthFinding::status).reduce(finding.status(), HealthStatus::worse);
     }
 
-    /** {@return what was seen; with the effects that are worse than the finding itself} */
+    /** {@return the message of the finding, followed by those of any more severe effects} */
     public String what() {
         return Stream.concat(
                         Stream.of(finding),
@@ -42,7 +42,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
                 .collect(Collectors.joining(" "));
     }
 
-    /** {@return it as text for people; with the remedy of the finding, and of each effect that the remedy may leave} */
+    /** {@return human-readable text, with the remedy for the finding and for each effect that may need its own} */
     public String describe() {
         return finding.describe()
                 + effects.stream()

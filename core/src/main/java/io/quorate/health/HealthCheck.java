@@ -13,15 +13,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Decides whether a cluster is healthy. It reads nothing and keeps nothing: the same state gives the same verdict.
+ * Evaluates the health of a cluster. It is stateless and sends no requests: the same state always gives the same result.
  *
  * <pre>{@code
  * HealthPolicy policy = HealthPolicy.builder().expectedBrokers(Set.of(1, 2, 3)).build();
  * ClusterHealth verdict = HealthCheck.with(policy).check(quorate.observe());
  * }</pre>
  *
- * <p>It wants every section of the state; one that is missing or partial is a finding, and then the cluster is not healthy.
- * Its time and memory grow with the partitions, and a healthy one costs no object.
+ * <p>It requires every section of the state; one that is missing or partial is a finding, and then the cluster is not healthy. Time and
+ * memory grow with the partition count; no object is allocated for a healthy partition.
  *
  * <p>Thread-safe.
  */
@@ -35,7 +35,7 @@ public final class HealthCheck {
     /**
      * Returns a check.
      *
-     * @param policy when a cluster is healthy
+     * @param policy the health criteria
      * @return the check
      */
     public static HealthCheck with(HealthPolicy policy) {
@@ -43,22 +43,22 @@ public final class HealthCheck {
     }
 
     /**
-     * Judges a cluster that is looked at for the first time. What must last to count, like a stale registration, is not
-     * found.
+     * Evaluates a cluster without a previous result. Conditions that must persist to be reported, such as a stale registration, are not
+     * detected.
      *
-     * @param now the cluster as it was seen
-     * @return the verdict
+     * @param now the observed cluster state
+     * @return the cluster health
      */
     public ClusterHealth check(ClusterState now) {
         return check(now, HealthMemory.NONE);
     }
 
     /**
-     * Judges a cluster that was judged before.
+     * Evaluates a cluster, taking the previous result into account.
      *
-     * @param now the cluster as it was seen
-     * @param before the verdict before this one; one on another cluster counts as none
-     * @return the verdict, which remembers what lasts
+     * @param now the observed cluster state
+     * @param before the previous result; ignored if it is for another cluster
+     * @return the cluster health, which tracks how long conditions have persisted
      */
     public ClusterHealth check(ClusterState now, ClusterHealth before) {
         boolean same = before.clusterId().filter(now.clusterId()::equals).isPresent();
@@ -89,11 +89,11 @@ public final class HealthCheck {
     }
 
     /**
-     * Adds to a verdict what a {@link ClusterState} does not hold. If one of the two was asked for and could not be read, the cluster is
-     * degraded at best.
+     * Adds findings on transactions and tiered storage, which a {@link ClusterState} does not cover. If either was requested but could not
+     * be read, the cluster is degraded at best.
      *
      * @param verdict a result of {@code check}
-     * @param transactions the transactions that have been open for long
+     * @param transactions the long-running transactions
      * @param tiered the partitions with remote storage
      * @return the verdict with the findings on both
      */

@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The parts of a cluster that may be hidden from the monitor on purpose.
+ * The sections of cluster state that a health check uses, some of which may be intentionally hidden from the monitor.
  *
  * <p>Later releases may add constants.
  */
 public enum HealthSection {
-    /** Which brokers are registered. */
+    /** The registered brokers. */
     BROKERS,
-    /** How the controllers are. */
+    /** The state of the metadata quorum. */
     QUORUM,
     /** The finalized feature levels. */
     FEATURES,
@@ -22,24 +22,24 @@ public enum HealthSection {
     TOPICS,
     /** {@code min.insync.replicas} and the other topic configs; also replica lists, on a service that does not report them. */
     TOPIC_CONFIGS,
-    /** What is set on brokers. */
+    /** The per-broker configs. */
     BROKER_CONFIGS,
-    /** What is set for all brokers. */
+    /** The cluster-wide broker defaults. */
     CLUSTER_DEFAULTS,
-    /** Which partitions are being reassigned. */
+    /** The ongoing partition reassignments. */
     REASSIGNMENTS,
-    /** The disks. */
+    /** The log dirs. */
     LOG_DIRS,
-    /** Which transactions are open. */
+    /** The open transactions. */
     TRANSACTIONS,
-    /** How far tiered topics have been uploaded. */
+    /** The upload progress of tiered topics. */
     TIERED_STORAGE;
 
     /**
-     * Finds this part in the state of a cluster.
+     * Returns this section of a cluster state.
      *
-     * @param state what was read
-     * @return the part; empty for transactions and tiered storage, which are read separately
+     * @param state the observed state
+     * @return the section; empty for transactions and tiered storage, which are read separately
      */
     public Optional<Observed<?>> in(ClusterState state) {
         return switch (this) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-/** How serious a finding is, the least serious first. */
+/** The severity of a health finding, from least to most severe. */
 public enum HealthSeverity {
-    /** Worth knowing; nobody has to get up. */
+    /** Informational; no urgent action is needed. */
     INFO,
-    /** Everything works, but somebody should look today. */
+    /** The cluster works, but needs attention today. */
     WARNING,
-    /** Somebody should look now. */
+    /** The cluster needs immediate attention. */
     CRITICAL
 }

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-/** How healthy a cluster is, the best first. */
+/** The overall health of a cluster, from best to worst. */
 public enum HealthStatus {
-    /** Everything was seen, and nothing is wrong. */
+    /** All required state was read, and no problem was found. */
     HEALTHY,
-    /** Everything works, with less margin than it should have. */
+    /** The cluster works, but with a reduced safety margin. */
     DEGRADED,
-    /** Something could not be seen, so nobody knows. */
+    /** Health cannot be determined, because some state could not be read. */
     UNKNOWN,
-    /** Something does not work, or the next failure stops it. */
+    /** Part of the cluster is unavailable, or will be after one more failure. */
     CRITICAL;
 
     /**
-     * Returns the worse of two.
+     * Returns the worse of two statuses.
      *
-     * @param other the other
+     * @param other the status to compare with
      * @return this one or {@code other}
      */
     public HealthStatus worse(HealthStatus other) {

@@ -7,13 +7,13 @@ import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Optional;
 
-/** Problems of disks. */
+/** Health findings about log dirs. */
 public sealed interface LogDirFinding extends HealthFinding {
     /**
      * A log dir of a broker.
      *
      * @param nodeId the broker
-     * @param path where it is on that broker
+     * @param path the path on the broker
      */
     record Place(int nodeId, String path) {
         @Override
@@ -25,8 +25,8 @@ public sealed interface LogDirFinding extends HealthFinding {
     /**
      * Log dirs failed; their replicas are offline until the broker is restarted with a disk that works.
      *
-     * @param logDirs which
-     * @param problem what the broker says of the first
+     * @param logDirs the failed log dirs
+     * @param problem the error that the broker reports for the first of them
      */
     record Failed(List<Place> logDirs, String problem) implements LogDirFinding {
         /** Copies the log dirs. */
@@ -67,11 +67,11 @@ public sealed interface LogDirFinding extends HealthFinding {
     }
 
     /**
-     * The fill of a log dir.
+     * The free space of a log dir.
      *
-     * @param place which
-     * @param usable the share of its volume that can still be written, 0 to 1
-     * @param usableBytes the same in bytes
+     * @param place the log dir
+     * @param usable the usable fraction of its volume, 0 to 1
+     * @param usableBytes the usable space in bytes
      */
     record Fill(Place place, double usable, long usableBytes) {
         @Override
@@ -81,13 +81,13 @@ public sealed interface LogDirFinding extends HealthFinding {
     }
 
     /**
-     * Log dirs have little room left. For the fullest, {@link #what()} names the largest topics and the bytes that are not its replicas,
-     * and {@link #remedy()} the goal to plan. Those bytes include indexes, the metadata log, replicas that are being deleted or copied
-     * from another log dir, and other log dirs on the same volume. A finding built from a list of your own lacks these details, and
+     * Log dirs are low on disk space. For the fullest, {@link #what()} names the largest topics and the bytes not used by its replicas, and
+     * {@link #remedy()} the goal to plan. Those bytes include indexes, the metadata log, replicas that are being deleted or copied from
+     * another log dir, and other log dirs on the same volume. A finding built from a list of your own lacks these details, and
      * {@code equals} ignores them.
      *
-     * @param logDirs which, the fullest first
-     * @param severity critical if one of them has all but none
+     * @param logDirs the affected log dirs, the fullest first
+     * @param severity critical if one of them is almost full
      */
     record Filling(List<Fill> logDirs, HealthSeverity severity) implements LogDirFinding {
         /** Copies the log dirs. */
@@ -131,7 +131,7 @@ public sealed interface LogDirFinding extends HealthFinding {
     /**
      * Log dirs are cordoned: no new replica is put there (KIP-1066).
      *
-     * @param logDirs which
+     * @param logDirs the cordoned log dirs
      */
     record Cordoned(List<Place> logDirs) implements LogDirFinding {
         /** Copies the log dirs. */

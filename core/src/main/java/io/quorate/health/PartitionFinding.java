@@ -9,20 +9,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Problems of partitions and their replicas. */
+/** Health findings about partitions and their replicas. */
 public sealed interface PartitionFinding extends HealthFinding {
-    /**
-     * Returns the partitions it is about.
-     *
-     * @return all of them, by topic in alphabetical order and number
-     */
+    /** {@return all affected partitions, sorted by topic name and partition number} */
     List<TopicPartition> partitions();
 
     /**
      * Partitions have no leader.
      *
-     * @param partitions which
-     * @param startFirst what brings them back, the broker that brings most of them back first
+     * @param partitions the affected partitions
+     * @param startFirst the brokers to start, beginning with the one that recovers the most partitions
      */
     record Offline(List<TopicPartition> partitions, List<StartFirst> startFirst) implements PartitionFinding {
         /** Copies the lists. */
@@ -68,9 +64,9 @@ public sealed interface PartitionFinding extends HealthFinding {
     }
 
     /**
-     * Partitions refuse {@code acks=all}.
+     * Partitions are below {@code min.insync.replicas} and reject writes with {@code acks=all}.
      *
-     * @param partitions which
+     * @param partitions the affected partitions
      */
     record UnderMinIsr(List<TopicPartition> partitions) implements PartitionFinding {
         /** Copies the partitions. */
@@ -116,9 +112,9 @@ public sealed interface PartitionFinding extends HealthFinding {
     }
 
     /**
-     * Partitions have just as many in-sync replicas as they need, and one at least is out of sync.
+     * Partitions have exactly {@code min.insync.replicas} in-sync replicas, and at least one replica is out of sync.
      *
-     * @param partitions which
+     * @param partitions the affected partitions
      */
     record AtMinIsr(List<TopicPartition> partitions) implements PartitionFinding {
         /** Copies the partitions. */
@@ -160,10 +156,10 @@ public sealed interface PartitionFinding extends HealthFinding {
     }
 
     /**
-     * Partitions have replicas that are out of sync and are not just being added.
+     * Partitions have out-of-sync replicas, other than those that a reassignment is adding.
      *
-     * @param partitions which
-     * @param behind the brokers whose replicas are out of sync, the one that most of them miss first, with what explains it
+     * @param partitions the affected partitions
+     * @param behind the brokers with out-of-sync replicas and the likely causes; the broker missing from the most ISRs comes first
      */
     record UnderReplicated(List<TopicPartition> partitions, List<BehindBroker> behind) implements PartitionFinding {
         /** Copies the lists. */

@@ -5,12 +5,12 @@ import io.quorate.internal.text.Text;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/** Replicas or leaders in the wrong places: everything works, but may not survive the next failure. */
+/** Health findings about replica and leader placement: the cluster works, but may not tolerate the next failure. */
 public sealed interface PlacementFinding extends HealthFinding {
     /**
-     * Partitions have fewer racks than they could.
+     * The replicas of some partitions span fewer racks than they could.
      *
-     * @param partitions which
+     * @param partitions the affected partitions
      * @param racks how many racks the brokers are in
      */
     record RackUnsafe(List<TopicPartition> partitions, int racks) implements PlacementFinding {
@@ -54,8 +54,8 @@ public sealed interface PlacementFinding extends HealthFinding {
     /**
      * Partitions have one replica only.
      *
-     * @param partitions which, those of Kafka's own topics first
-     * @param internal how many of them belong to Kafka's own topics
+     * @param partitions the affected partitions, those of internal topics first
+     * @param internal how many of them belong to internal topics
      */
     record SingleReplica(List<TopicPartition> partitions, int internal) implements PlacementFinding {
         /** Copies the partitions. */
@@ -98,9 +98,9 @@ public sealed interface PlacementFinding extends HealthFinding {
     }
 
     /**
-     * Topics refuse {@code acks=all} as soon as one replica is out of sync.
+     * Topics will reject writes with {@code acks=all} as soon as one replica is out of sync.
      *
-     * @param topics which, in alphabetical order
+     * @param topics the affected topics, in alphabetical order
      */
     record MinIsrWithoutSpare(List<TopicSetting> topics) implements PlacementFinding {
         /** Copies the topics. */
@@ -141,11 +141,11 @@ public sealed interface PlacementFinding extends HealthFinding {
     }
 
     /**
-     * The {@code min.insync.replicas} of a topic beside its replication factor.
+     * The {@code min.insync.replicas} and replication factor of a topic.
      *
      * @param topic its name
      * @param minIsr the configured value
-     * @param replicationFactor the smallest of its partitions
+     * @param replicationFactor the lowest replication factor among its partitions
      */
     record TopicSetting(String topic, int minIsr, int replicationFactor) {
         @Override
@@ -157,8 +157,8 @@ public sealed interface PlacementFinding extends HealthFinding {
     /**
      * Many partitions are not led by their preferred leader, although it is in sync.
      *
-     * @param partitions how many
-     * @param of how many partitions there are
+     * @param partitions the number of such partitions
+     * @param of the total number of partitions
      */
     record LeadersImbalanced(int partitions, int of) implements PlacementFinding {
         @Override

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What is wrong with the controllers. */
+/** Health findings about the metadata quorum. */
 public sealed interface QuorumFinding extends HealthFinding {
     /**
-     * The metadata quorum could not be read. Brokers then keep reporting what they heard last, so that everything looks
-     * well: all else in the report is stale.
+     * The metadata quorum could not be read. Without a quorum, brokers keep serving their last metadata and the cluster can appear healthy,
+     * so the rest of the report is stale.
      *
-     * @param gap why
+     * @param gap the cause of the failure
      */
     record Unreadable(Gap gap) implements QuorumFinding {
         @Override
@@ -66,10 +66,10 @@ public sealed interface QuorumFinding extends HealthFinding {
     }
 
     /**
-     * The metadata quorum has no leader, so nobody decides.
+     * The metadata quorum has no leader, so there is no active controller.
      *
-     * @param epoch the epoch that was seen
-     * @param voters the controllers that vote
+     * @param epoch the observed epoch
+     * @param voters the node ids of the voters
      */
     record WithoutLeader(int epoch, List<Integer> voters) implements QuorumFinding {
         /** Copies the voters. */
@@ -111,12 +111,12 @@ public sealed interface QuorumFinding extends HealthFinding {
     }
 
     /**
-     * Some voters do not follow the metadata log.
+     * Some voters are not caught up with the metadata log.
      *
-     * @param behind the voters that do not, by node id
-     * @param voters how many voters there are
-     * @param tolerated how many may be gone before it is critical
-     * @param replaced those of them that run with another disk, so that starting them does not help
+     * @param behind the node ids of the lagging voters
+     * @param voters the number of voters
+     * @param tolerated how many may be down before the finding is critical
+     * @param replaced the lagging voters that run with a new metadata directory, so that starting them does not help
      */
     record Degraded(List<Integer> behind, int voters, int tolerated, List<ReplacedVoter> replaced)
             implements QuorumFinding {
@@ -127,11 +127,11 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         /**
-         * Makes one where every voter still has its disk.
+         * Creates a finding in which no voter's disk was replaced.
          *
-         * @param behind the voters that do not follow
-         * @param voters how many voters there are
-         * @param tolerated how many may be gone before it is critical
+         * @param behind the node ids of the lagging voters
+         * @param voters the number of voters
+         * @param tolerated how many may be down before the finding is critical
          */
         public Degraded(List<Integer> behind, int voters, int tolerated) {
             this(behind, voters, tolerated, List.of());
@@ -186,9 +186,9 @@ public sealed interface QuorumFinding extends HealthFinding {
     }
 
     /**
-     * The quorum cannot lose a single voter, by its size.
+     * The quorum is too small to tolerate the loss of a voter.
      *
-     * @param voters how many voters there are: 1 or 2
+     * @param voters the number of voters: 1 or 2
      */
     record WithoutSpare(int voters) implements QuorumFinding {
         @Override

@@ -6,7 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
 import java.util.List;
 
-/** Settings that were left behind or may not be in effect, or work that was not finished. */
+/** Health findings about leftover or possibly ineffective settings, and about unfinished operations. */
 public sealed interface SettingFinding extends HealthFinding
         permits RetentionAtRisk,
                 SettingFinding.Claimed,
@@ -31,7 +31,7 @@ public sealed interface SettingFinding extends HealthFinding
             return "throttles-left-behind";
         }
 
-        /** A rate without replicas holds nobody back, and replicas without a rate are not held back. */
+        /** A warning only if both a rate and throttled replicas are set, because neither has an effect alone. */
         @Override
         public HealthSeverity severity() {
             return rates.isEmpty() || topics.isEmpty() ? HealthSeverity.INFO : HealthSeverity.WARNING;
@@ -98,10 +98,10 @@ public sealed interface SettingFinding extends HealthFinding
     }
 
     /**
-     * The brokers know a newer metadata version than the cluster runs with.
+     * The brokers support a newer {@code metadata.version} than the finalized one.
      *
      * @param finalized the level that is finalized
-     * @param supported the highest level that the broker which was asked knows
+     * @param supported the highest level that the responding broker supports
      */
     record UpgradeUnfinished(int finalized, int supported) implements SettingFinding {
         @Override

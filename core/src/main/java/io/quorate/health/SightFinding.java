@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Something that could not be read. */
+/** Health findings about cluster state that could not be read. */
 public sealed interface SightFinding extends HealthFinding {
     /**
      * No broker of the cluster answered.
      *
-     * @param gap why
+     * @param gap the cause of the failure
      */
     record Unreachable(Gap gap) implements SightFinding {
         @Override
@@ -53,10 +53,10 @@ public sealed interface SightFinding extends HealthFinding {
     }
 
     /**
-     * Something was asked for and not answered, or was not asked for.
+     * Some state could not be read, or was not requested.
      *
-     * @param gaps each thing that is missing
-     * @param status how much that hides
+     * @param gaps the missing state
+     * @param status the best status that the cluster can have with these gaps
      */
     record NotObserved(List<Gap> gaps, HealthStatus status) implements SightFinding {
         /** Copies the gaps. */
@@ -122,11 +122,11 @@ public sealed interface SightFinding extends HealthFinding {
     }
 
     /**
-     * Something can never be seen here: the release does not tell, kafka-clients is too old to ask, or the policy says that
-     * it is not to be seen.
+     * Some state is never available on this cluster: the Kafka release does not report it, kafka-clients is too old to request it, or the
+     * policy ignores it.
      *
-     * @param gaps each thing that cannot be seen
-     * @param severity a warning if one of them decides about the verdict
+     * @param gaps the unavailable state
+     * @param severity a warning if the health status depends on any of it
      */
     record NotVisible(List<Gap> gaps, HealthSeverity severity) implements SightFinding {
         /** Copies the gaps. */

@@ -6,19 +6,19 @@ import io.quorate.internal.text.Text;
 /**
  * A broker to start so that partitions get a leader again.
  *
- * @param nodeId which
- * @param partitions how many of those that no broker before it in the list brings back
- * @param recovery what happens to their records
- * @param online {@code true} if it runs already and yet does not lead them: then its disk is the matter, not the process
+ * @param nodeId the broker id
+ * @param partitions the number of partitions that it recovers, excluding those recovered by brokers earlier in the list
+ * @param recovery whether the recovery loses records
+ * @param online {@code true} if it is already running but does not lead them, which points to its disk rather than its process
  */
 public record StartFirst(int nodeId, int partitions, Recovery recovery, boolean online) {
-    /** What happens to the records of a partition that a broker brings back, the best first. */
+    /** The risk of data loss when a broker recovers an offline partition, from best to worst. */
     public enum Recovery {
-        /** It is in the ISR or in the ELR: it has every committed record. */
+        /** The broker is in the ISR or the ELR, so it has every committed record. */
         NOTHING_LOST("it has every committed record"),
-        /** It is the last that was known to be eligible, and it did not shut down cleanly since. */
+        /** The broker was the last known eligible leader, but did not shut down cleanly. */
         LAST_KNOWN("it was the last eligible leader, but did not shut down cleanly, so unflushed records may be lost"),
-        /** It is some replica; only an unclean leader election makes it a leader. */
+        /** The broker has a replica, but can become leader only through an unclean leader election. */
         UNCLEAN("no replica is known to have every record, so it needs an unclean leader election, which loses"
                 + " the records that it had not replicated");
 
@@ -29,7 +29,7 @@ public record StartFirst(int nodeId, int partitions, Recovery recovery, boolean 
         }
     }
 
-    /** {@return it as a sentence for people} */
+    /** {@return a human-readable sentence} */
     public String describe() {
         String brings = Text.count(partitions, "partition") + ": " + recovery.words + ".";
         return online

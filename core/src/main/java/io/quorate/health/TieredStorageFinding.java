@@ -6,10 +6,10 @@ import io.quorate.internal.text.Text;
 import java.util.Comparator;
 import java.util.List;
 
-/** What is wrong with tiered storage. */
+/** Health findings about tiered storage. */
 public sealed interface TieredStorageFinding extends HealthFinding {
     /**
-     * Segments wait for their upload to remote storage. It is a warning once that keeps retention from deleting them.
+     * Segment uploads to remote storage are behind. This is a warning once it prevents retention from deleting segments.
      *
      * @param partitions the partitions that are behind, the worst first
      */

@@ -16,7 +16,7 @@ import java.util.Set;
  * <p>{@code HealthMonitor.topicReadiness()} keeps it up to date, and also checks the principal's permissions. Immutable.
  *
  * @param status the verdict
- * @param reason what was checked or what is wrong, for people
+ * @param reason a human-readable summary of the checks or the problem
  */
 public record TopicReadiness(Status status, String reason) {
     /** The verdict, from best to worst. */

@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What is wrong with transactions. */
+/** Health findings about transactions. */
 public sealed interface TransactionFinding extends HealthFinding {
     /**
-     * Transactions are open that nobody will end.
+     * Transactions are hanging: they are open, and no coordinator will complete them.
      *
-     * @param transactions each of them
+     * @param transactions the hanging transactions
      * @param observedAt when they were seen
      */
     record Hanging(List<OpenTransaction> transactions, Instant observedAt) implements TransactionFinding {

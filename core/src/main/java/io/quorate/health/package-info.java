@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells whether a cluster is healthy: {@link io.quorate.health.HealthCheck} turns a {@link
- * io.quorate.cluster.ClusterState} into one verdict with all its reasons, {@link io.quorate.health.ClusterHealth}.
- * What could not be read never counts as healthy.
+ * Determines whether a cluster is healthy: {@link io.quorate.health.HealthCheck} turns a {@link io.quorate.cluster.ClusterState} into one
+ * verdict with all its reasons, {@link io.quorate.health.ClusterHealth}. State that could not be read never counts as healthy.
  */
 @CheckReturnValue
 @NullMarked

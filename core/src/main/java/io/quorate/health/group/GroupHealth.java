@@ -9,16 +9,16 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * Whether a consumer group keeps up with its topics. What is not known is empty and never 0. Topics that the members no
- * longer read are left out of all figures.
+ * Whether a consumer group keeps up with its topics. Unknown values are empty, never 0. Topics that the members no longer read are left out
+ * of all figures.
  *
- * @param groupId its id
- * @param status the worst of its partitions
- * @param reason why, for people; names the partition
- * @param lag how far it is behind in all partitions together; empty if its commits could not be read
- * @param maxLag how far it is behind in the worst partition, in offsets; empty if that is known of none, or only of those without lag
- * @param behind how old the oldest record is that it will read next; empty like {@code maxLag}
- * @param members how many members it has; empty if it could not be described
+ * @param groupId the group id
+ * @param status the worst status of any of its partitions
+ * @param reason a human-readable reason, which names the partition
+ * @param lag the total lag; empty if the committed offsets could not be read
+ * @param maxLag the largest partition lag, in offsets; empty if no lag is known, or if some are unknown and all others are 0
+ * @param behind the age of the oldest unconsumed record; empty in the same cases as {@code maxLag}
+ * @param members the number of members; empty if it could not be described
  */
 public record GroupHealth(
         String groupId,
@@ -28,7 +28,7 @@ public record GroupHealth(
         OptionalLong maxLag,
         Optional<LagTime> behind,
         OptionalInt members) {
-    /** {@return it for people} */
+    /** {@return a human-readable summary} */
     public String describe() {
         return "group " + groupId + " is " + status + ": " + reason
                 + lag.map(sum -> "; lag " + sum.describe()).orElse("")

@@ -2,28 +2,28 @@
 package io.quorate.health.group;
 
 /**
- * Whether a consumer group keeps up, judged by several readings in a row. It needs no lag threshold, which would differ for every group.
+ * Whether a consumer group keeps up, judged by consecutive polls. It needs no lag threshold, which would differ for every group.
  *
  * <p>Stream processors often have no members and commit at checkpoints. Once a group has committed without members, it
  * is stopped or stalled only when a commit is overdue: 30 polls after the first one, then after twice its longest
  * interval and at least 10 polls. A forward reset looks like such a commit.
  */
 public enum GroupStatus {
-    /** It has nothing left to read, or comes nearer to the end of its logs. */
+    /** The group has no lag, or its lag is decreasing. */
     OK,
-    /** It reads, and never came nearer to the end of some log in the whole window. */
+    /** The group is consuming, but its lag on some partition never decreased during the window. */
     LAGGING,
-    /** It has members, something to read in some partition, and does not advance there. */
+    /** The group has members, but its committed offset is not advancing on a partition with lag. */
     STALLED,
-    /** It has no members and something to read; if it was seen to commit without members, its next commit is overdue. */
+    /** The group has lag and no members; if it has been seen to commit without members, its next commit is overdue. */
     STOPPED,
-    /** It went back to an earlier offset and has not caught up since. */
+    /** The group's committed offset moved backwards, and the group has not caught up since. */
     REWOUND,
-    /** There is too little to say: too few looks so far, no commit, or something could not be read. */
+    /** There is not enough data: too few polls so far, no committed offset, or a failed read. */
     UNKNOWN;
 
     /**
-     * Tells whether somebody should have a look.
+     * Returns whether the status needs an operator's attention.
      *
      * @return {@code true} for {@link #STALLED}, {@link #STOPPED} and {@link #REWOUND}
      */

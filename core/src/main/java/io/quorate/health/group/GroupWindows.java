@@ -13,25 +13,24 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Internal, public only for another package of Quorate: the last readings of all groups of a cluster. A window is ten
- * looks long, so a status other than {@link GroupStatus#UNKNOWN} takes up to ten looks, and less where the group has
- * read everything.
+ * Internal, public only for another package of Quorate: a sliding window of recent polls for each group. A window holds ten polls, so a
+ * status other than {@link GroupStatus#UNKNOWN} takes up to ten polls, or fewer if the group has no lag.
  *
- * <p>Groups that are gone are forgotten. A window takes at most some 500 bytes for each group and partition. Not
- * thread-safe: one thread adds.
+ * <p>Deleted groups are evicted. A window takes at most about 500 bytes for each group and partition. Not thread-safe: add polls from a
+ * single thread.
  */
 public final class GroupWindows {
     private final Map<String, GroupWindow> windows = new HashMap<>();
 
-    /** No looks yet. */
+    /** Creates an instance with no polls. */
     public GroupWindows() {}
 
     /**
-     * Adds a look.
+     * Adds the result of a poll.
      *
-     * @param seen the groups; where some could not be read, those that are missing are not gone yet
-     * @param at when; later than the look before
-     * @return how each group gets on, by id in alphabetical order; unavailable if no group could be read
+     * @param seen the groups; if the result is partial, missing groups are not yet treated as deleted
+     * @param at the time of the poll, later than the previous one
+     * @return the health of each group, by id in alphabetical order; unavailable if no group could be read
      */
     public Observed<Map<String, GroupHealth>> add(Observed<Map<String, ConsumerGroup>> seen, Instant at) {
         Map<String, ConsumerGroup> groups = seen.orElse(Map.of());
@@ -58,7 +57,7 @@ public final class GroupWindows {
         windows.keySet().forEach(id -> health.computeIfAbsent(id, any -> GroupHealth.unknown(id, why)));
     }
 
-    /** {@return how many groups are remembered} */
+    /** {@return the number of tracked groups} */
     public int size() {
         return windows.size();
     }

@@ -7,29 +7,25 @@ import java.time.Duration;
 /**
  * How long a group has been behind: the age of the next record that it will read. The log is assumed to grow evenly between two polls.
  *
- * @param atLeast never negative; zero if it has read everything
- * @param exact {@code false} if the record is older than what was seen of its log, or the end of some log is not known
+ * @param atLeast a lower bound of the age, never negative; zero if the group has no lag
+ * @param exact {@code false} if the record predates the observed history of its log, or some log end offset is unknown
  */
 public record LagTime(Duration atLeast, boolean exact) {
-    /** Nothing is left to read. */
+    /** No lag. */
     public static final LagTime NONE = new LagTime(Duration.ZERO, true);
 
     /**
-     * Returns both together: as old as the older one.
+     * Combines two time lags by taking the larger.
      *
-     * @param other of another partition
-     * @return exact if both are
+     * @param other the time lag of another partition
+     * @return the larger lag, which is exact only if both are
      */
     public LagTime or(LagTime other) {
         Duration older = atLeast.compareTo(other.atLeast) >= 0 ? atLeast : other.atLeast;
         return new LagTime(older, exact && other.exact);
     }
 
-    /**
-     * Returns it for people.
-     *
-     * @return for example {@code at least 45 s}
-     */
+    /** {@return human-readable text, for example {@code at least 45 s}} */
     public String describe() {
         return (exact ? "" : "at least ") + Text.elapsed(atLeast);
     }

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Tells whether consumer groups keep up, from several readings in a row.
- */
+/** Determines whether consumer groups keep up, from consecutive polls. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.health.group;

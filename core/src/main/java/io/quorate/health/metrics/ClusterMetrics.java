@@ -19,15 +19,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Shows what a {@link HealthMonitor} sees as Micrometer meters, for Prometheus and everything else that Micrometer serves.
+ * Exposes the snapshots of a {@link HealthMonitor} as Micrometer meters, for Prometheus or any other Micrometer backend.
  *
  * <ul>
- *   <li>A scrape reads one snapshot whole, the last one, and never asks the cluster.
- *   <li>What is not known is NaN or has no series, and {@code kafka_health_status} says so; it is never 0. Where no quorum
- *       vouches for what brokers tell, what is wrong is shown and what is well is not known.
- *   <li>There is a bound for the number of series. Topics have one only where something is wrong with them; {@code
- *       topic="__total__"} stands for all of them. What a limit keeps out is counted in {@code kafka_health_series_left_out}.
- *       Meters of topics, groups and brokers that are gone are removed.
+ *   <li>A scrape reads all values from the latest snapshot, and never queries the cluster.
+ *   <li>An unknown value is NaN or has no series, and {@code kafka_health_status} says so; it is never 0. If no quorum confirms the
+ *       brokers' metadata, problems are still reported, but healthy values count as unknown.
+ *   <li>The number of series is bounded. A topic has its own series only while it has a problem; {@code topic="__total__"} covers all
+ *       topics. Series dropped by a limit are counted in {@code kafka_health_series_left_out}. Meters of topics, groups and brokers that no
+ *       longer exist are removed.
  * </ul>
  *
  * <p>Alert rules and a dashboard for these names are {@code io/quorate/health/quorate-alerts.yml} and {@code
@@ -59,7 +59,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     /**
      * Returns a builder.
      *
-     * @param monitor whose snapshots and events are shown; it the caller closes it to close
+     * @param monitor the source of snapshots and events; the caller closes it
      * @return the builder
      */
     public static Builder builder(HealthMonitor monitor) {
@@ -87,7 +87,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     /**
      * Registers the meters. It may be called for several registries.
      *
-     * @param registry where
+     * @param registry the registry to add the meters to
      * @throws IllegalStateException if they are in that registry already, or if this is closed
      */
     @Override
@@ -105,7 +105,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
-    /** Removes all meters from all registries, and listens no longer. The monitor continues. */
+    /** Removes all meters from all registries and stops listening to the monitor, which keeps running. */
     @Override
     public void close() {
         source.remove().accept(listener);
@@ -161,10 +161,10 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets the tag {@code cluster} of all meters. If not set, there is no such tag: an application that looks at one
-         * cluster needs none.
+         * Sets the tag {@code cluster} of all meters. If not set, there is no such tag: an application that monitors one cluster needs
+         * none.
          *
-         * @param name of the cluster, such as {@code ClusterTopology.name()}
+         * @param name the name of the cluster, such as {@code ClusterTopology.name()}
          * @return this builder
          */
         public Builder cluster(String name) {
@@ -173,7 +173,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many topics a meter shows by name, those with the most partitions in trouble first. If not set, 200.
+         * Sets how many topics have their own series in a meter; those with the most unhealthy partitions come first. The default is 200.
          *
          * @param topics 0 or more
          * @return this builder
@@ -197,7 +197,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many partitions have counters of their own for ISR changes, those that change first. If not set, 1000.
+         * Sets how many partitions have their own ISR change counters, allocated in order of first change. The default is 1000.
          *
          * @param partitions 0 or more
          * @return this builder
@@ -208,8 +208,8 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how old the last snapshot may be; after that nothing is known any more. If not
-         * set, three poll intervals of the monitor, and at least one minute.
+         * Sets the maximum age of the latest snapshot, after which values are reported as unknown. The default is three poll intervals of
+         * the monitor, and at least one minute.
          *
          * @param age longer than zero
          * @return this builder
@@ -220,7 +220,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets the clock. If not set, that of this machine.
+         * Sets the clock. The default is the system clock.
          *
          * @param clock the clock of the monitor
          * @return this builder
@@ -233,7 +233,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         /**
          * Returns the metrics, which listen to the monitor from now on.
          *
-         * @return bound to no registry yet
+         * @return the metrics, not yet bound to a registry
          */
         public ClusterMetrics build() {
             ClusterMetrics metrics = new ClusterMetrics(this);

@@ -11,27 +11,23 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Something that changed between two readings of a cluster. A change that is undone between two polls is not seen, and an
- * ISR or leader change that lasts for a single poll is not reported.
+ * A change detected between two polls of a cluster. A change that is undone between two polls is not seen, and an ISR or leader change that
+ * lasts for a single poll is not reported.
  */
 public sealed interface HealthEvent {
-    /**
-     * Returns when the look began that has shown it.
-     *
-     * @return the time; the change itself is older
-     */
+    /** {@return the start time of the poll that detected the change; the change itself happened earlier} */
     Instant at();
 
-    /** {@return it for people; a sentence} */
+    /** {@return a human-readable sentence} */
     String describe();
 
     /**
-     * Replicas fell out of the ISR of a partition, and were still out at the next look.
+     * Replicas left the ISR of a partition and were still out of it at the next poll.
      *
-     * @param at when it was seen
-     * @param partition which
-     * @param before the ISR before
-     * @param after the ISR now
+     * @param at when the change was detected
+     * @param partition the partition
+     * @param before the previous ISR
+     * @param after the current ISR
      */
     record IsrShrank(Instant at, TopicPartition partition, List<Integer> before, List<Integer> after)
             implements HealthEvent {
@@ -48,13 +44,13 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * Replicas came into the ISR of a partition, and were still in at the next look. Where some came and others went, both
-     * events are told.
+     * Replicas joined the ISR of a partition and were still in it at the next poll. If other replicas left at the same time,
+     * {@link IsrShrank} is also reported.
      *
-     * @param at when it was seen
-     * @param partition which
-     * @param before the ISR before
-     * @param after the ISR now
+     * @param at when the change was detected
+     * @param partition the partition
+     * @param before the previous ISR
+     * @param after the current ISR
      */
     record IsrExpanded(Instant at, TopicPartition partition, List<Integer> before, List<Integer> after)
             implements HealthEvent {
@@ -71,12 +67,12 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * Another broker leads a partition, and still did at the next look.
+     * The leader of a partition changed, and the next poll confirmed the change.
      *
-     * @param at when it was seen
-     * @param partition which
-     * @param before the node id of the leader before
-     * @param after the node id of the leader now
+     * @param at when the change was detected
+     * @param partition the partition
+     * @param before the node id of the previous leader
+     * @param after the node id of the current leader
      */
     record LeaderChanged(Instant at, TopicPartition partition, int before, int after) implements HealthEvent {
         @Override
@@ -86,11 +82,11 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * A partition has no leader: nobody can read or write it. Told at once.
+     * A partition has no leader, so it cannot be read or written. Reported immediately.
      *
-     * @param at when it was seen
-     * @param partition which
-     * @param lastLeader the node id of the leader before
+     * @param at when the change was detected
+     * @param partition the partition
+     * @param lastLeader the node id of the previous leader
      */
     record PartitionOffline(Instant at, TopicPartition partition, int lastLeader) implements HealthEvent {
         @Override
@@ -100,10 +96,10 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * A partition has a leader again. Told at the second look in a row that shows one.
+     * A partition has a leader again. Reported after two consecutive polls show a leader.
      *
-     * @param at when it was seen
-     * @param partition which
+     * @param at when the change was detected
+     * @param partition the partition
      * @param leader the node id of the leader
      */
     record PartitionOnline(Instant at, TopicPartition partition, int leader) implements HealthEvent {
@@ -114,10 +110,10 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * A broker is fenced or no longer registered. Told at once: the controller has already waited for its session.
+     * A broker is fenced or no longer registered. Reported immediately, as the controller has already waited for the session timeout.
      *
-     * @param at when it was seen
-     * @param nodeId which
+     * @param at when the change was detected
+     * @param nodeId the broker id
      */
     record BrokerFenced(Instant at, int nodeId) implements HealthEvent {
         @Override
@@ -127,10 +123,10 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * A broker is online again, or for the first time. Told at the second look in a row that shows it.
+     * A broker came online, again or for the first time. Reported after two consecutive polls show it online.
      *
-     * @param at when it was seen
-     * @param nodeId which
+     * @param at when the change was detected
+     * @param nodeId the broker id
      */
     record BrokerReturned(Instant at, int nodeId) implements HealthEvent {
         @Override
@@ -140,11 +136,11 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * Another controller is active.
+     * The active controller changed.
      *
-     * @param at when it was seen
-     * @param before the node id of the active controller before
-     * @param after the node id of the active controller now
+     * @param at when the change was detected
+     * @param before the node id of the previous active controller
+     * @param after the node id of the current active controller
      */
     record QuorumLeaderChanged(Instant at, int before, int after) implements HealthEvent {
         @Override
@@ -156,10 +152,10 @@ public sealed interface HealthEvent {
     /**
      * A topic was deleted and created again: its records are gone.
      *
-     * @param at when it was seen
-     * @param topic its name
-     * @param before its id before
-     * @param after its id now
+     * @param at when the change was detected
+     * @param topic the topic name
+     * @param before the previous topic id
+     * @param after the current topic id
      */
     record TopicRecreated(Instant at, String topic, Uuid before, Uuid after) implements HealthEvent {
         @Override
@@ -169,12 +165,12 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * The verdict on the whole cluster is another one.
+     * The health status of the cluster changed.
      *
-     * @param at when it was seen
-     * @param before the verdict before
-     * @param after the verdict now
-     * @param reasons the findings of the verdict now that are the reason, for people
+     * @param at when the change was detected
+     * @param before the previous status
+     * @param after the current status
+     * @param reasons a human-readable summary of the findings behind the current status
      */
     record StatusChanged(Instant at, HealthStatus before, HealthStatus after, String reasons) implements HealthEvent {
         @Override
@@ -184,14 +180,14 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * A consumer group gets on otherwise than when that was known last: {@link GroupStatus#UNKNOWN} in between is not told,
-     * and a group that is new is taken to have been {@link GroupStatus#OK}.
+     * The status of a consumer group differs from its last known status. Transitions to {@link GroupStatus#UNKNOWN} are not reported, and
+     * the previous status of a new group is assumed to be {@link GroupStatus#OK}.
      *
-     * @param at when it was seen
-     * @param groupId which
-     * @param before its status before
-     * @param after its status now
-     * @param reason why
+     * @param at when the change was detected
+     * @param groupId the group id
+     * @param before the previous status
+     * @param after the current status
+     * @param reason the reason for the current status
      */
     record GroupStatusChanged(Instant at, String groupId, GroupStatus before, GroupStatus after, String reason)
             implements HealthEvent {
@@ -202,10 +198,10 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * Nobody of the cluster answers any more. Told at once.
+     * The cluster became unreachable: no broker responds. Reported immediately.
      *
-     * @param at when it was seen
-     * @param reason what Kafka's client said
+     * @param at when the change was detected
+     * @param reason the error from the Kafka client
      */
     record ClusterLost(Instant at, String reason) implements HealthEvent {
         @Override
@@ -215,10 +211,10 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * The cluster answers again.
+     * The cluster is reachable again.
      *
-     * @param at when it was seen
-     * @param silentFor since it was lost
+     * @param at when the change was detected
+     * @param silentFor how long it was unreachable
      */
     record ClusterBack(Instant at, Duration silentFor) implements HealthEvent {
         @Override

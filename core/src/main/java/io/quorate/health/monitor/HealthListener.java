@@ -2,22 +2,22 @@
 package io.quorate.health.monitor;
 
 /**
- * Receives what a {@link HealthMonitor} finds, in order and on the monitor's only thread: a slow listener delays the
- * next reading. An exception is logged once and changes nothing.
+ * Receives the events and snapshots of a {@link HealthMonitor}, in order and on the monitor's only thread, so a slow listener delays the
+ * next poll. An exception from a listener is logged once and otherwise ignored.
  */
 @FunctionalInterface
 public interface HealthListener {
     /**
-     * Something has changed in the cluster.
+     * Called when a change in the cluster is detected.
      *
-     * @param event what
+     * @param event the change
      */
     void onEvent(HealthEvent event);
 
     /**
-     * The cluster was looked at. Called after the events of the same look, when {@link HealthMonitor#latest} already shows it.
+     * Called for each poll, after its events have been delivered and {@link HealthMonitor#latest} has been updated.
      *
-     * @param snapshot what was seen
+     * @param snapshot the result of the poll
      */
     default void onSnapshot(HealthSnapshot snapshot) {}
 }

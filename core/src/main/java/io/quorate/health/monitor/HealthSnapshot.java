@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one reading by a {@link HealthMonitor}.
+ * The result of one poll by a {@link HealthMonitor}.
  *
  * <p>Immutable.
  */
@@ -56,89 +56,73 @@ public final class HealthSnapshot {
     }
 
     /**
-     * Returns a builder, also for tests of listeners.
+     * Returns a builder, which is also useful for testing listeners.
      *
-     * @param health the verdict
-     * @param takenAt when the look began
+     * @param health the cluster health
+     * @param takenAt the start time of the poll
      * @return the builder
      */
     public static Builder builder(ClusterHealth health, Instant takenAt) {
         return new Builder(health, takenAt);
     }
 
-    /** {@return which look it was; from 1} */
+    /** {@return the sequence number of the poll, starting at 1} */
     public long number() {
         return number;
     }
 
-    /**
-     * Returns when the look began.
-     *
-     * @return the time; what was seen is at least that new, but for what {@link #age} says
-     */
+    /** {@return the start time of the poll; the data is at least this recent, except where {@link #age} reports otherwise} */
     public Instant takenAt() {
         return takenAt;
     }
 
-    /** {@return how long the look took; zero if the cluster was not asked} */
+    /** {@return the duration of the poll; zero if the cluster was not queried} */
     public Duration collectedIn() {
         return collectedIn;
     }
 
-    /**
-     * Returns the verdict.
-     *
-     * @return the verdict on the cluster, also if nobody answered
-     */
+    /** {@return the cluster health, which is available even if no broker responded} */
     public ClusterHealth health() {
         return health;
     }
 
-    /**
-     * Returns what was seen of the cluster.
-     *
-     * @return the state; empty if nobody answered
-     */
+    /** {@return the observed cluster state; empty if no broker responded} */
     public Optional<ClusterState> state() {
         return state;
     }
 
     /**
-     * Returns when the sections were read that are not read at each look: configs, features and log dirs.
+     * Returns the read times of the sections that are not refreshed on every poll: configs, features and log dirs.
      *
-     * @return by section; a section that is not here was read at this look, or could not be read
+     * @return the times by section; an absent section was read in this poll, or could not be read
      */
     public Map<Section, Instant> readAt() {
         return readAt;
     }
 
-    /**
-     * Returns how the consumer groups get on.
-     *
-     * @return by group id in alphabetical order; unavailable if they are not looked at or nobody answered
-     */
+    /** {@return the health of each consumer group, sorted by group id; unavailable if groups are not monitored or no broker responded} */
     public Observed<Map<String, GroupHealth>> groups() {
         return groups;
     }
 
     /**
-     * Returns the transactions that have been open for longer than any may be. They are looked for as seldom as configs are read.
+     * Returns the transactions that have been open for longer than allowed. They are refreshed at the same interval as configs.
      *
-     * @return the transactions; unavailable if nobody looked, or nobody may
+     * @return the transactions; unavailable if they were not requested, or the principal may not read them
      */
     public Observed<List<OpenTransaction>> transactions() {
         return transactions;
     }
 
-    /** {@return how far tiered partitions have been uploaded; read as seldom as configs} */
+    /** {@return the upload progress of tiered partitions, refreshed at the same interval as configs} */
     public Observed<List<TieredPartition>> tieredStorage() {
         return tiered;
     }
 
     /**
-     * Returns how old a part was when this snapshot was taken. Groups are read for every snapshot.
+     * Returns the age of a section when this snapshot was taken. Groups are read for every snapshot.
      *
-     * @param section the part
+     * @param section the section
      * @return zero if it was read for this snapshot; empty if the snapshot does not have it
      */
     public Optional<Duration> age(HealthSection section) {
@@ -157,11 +141,7 @@ public final class HealthSnapshot {
         return read.map(at -> at.isAfter(takenAt) ? Duration.ZERO : Duration.between(at, takenAt));
     }
 
-    /**
-     * Returns the last run of the probe.
-     *
-     * @return its report, which may be some looks old; empty if there was none
-     */
+    /** {@return the latest broker probe report, which may be several polls old; empty if the probe has not run} */
     public Optional<ProbeReport> probe() {
         return probe;
     }
@@ -197,9 +177,9 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets which look it was. If not set, the first.
+         * Sets the sequence number of the poll. The default is 1.
          *
-         * @param look from 1
+         * @param look the sequence number, starting at 1
          * @return this builder
          */
         public Builder number(long look) {
@@ -208,7 +188,7 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets how long the look took. If not set, zero.
+         * Sets the duration of the poll. The default is zero.
          *
          * @param duration not negative
          * @return this builder
@@ -219,7 +199,7 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets what was seen of the cluster. If not set, nobody answered.
+         * Sets the observed cluster state. If not set, the snapshot represents a poll to which no broker responded.
          *
          * @param seen the state
          * @return this builder
@@ -230,9 +210,9 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets when sections were read that are older than the look. If not set, there are none.
+         * Sets the read times of sections that were read before this poll. If not set, there are none.
          *
-         * @param times by section
+         * @param times the read times by section
          * @return this builder
          */
         public Builder readAt(Map<Section, Instant> times) {
@@ -241,9 +221,9 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets how the groups get on. If not set, they were not looked at.
+         * Sets the health of the consumer groups. If not set, it is unavailable.
          *
-         * @param byId by group id
+         * @param byId the health by group id
          * @return this builder
          */
         public Builder groups(Observed<Map<String, GroupHealth>> byId) {
@@ -252,7 +232,7 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets the transactions that have been open for long. If not set, nobody looked.
+         * Sets the long-running transactions. If not set, they are unavailable.
          *
          * @param open the transactions
          * @return this builder
@@ -268,7 +248,7 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets how far tiered partitions have been uploaded. If not set, that was not read.
+         * Sets the upload progress of tiered partitions. If not set, it is unavailable.
          *
          * @param partitions the partitions
          * @param at when they were read

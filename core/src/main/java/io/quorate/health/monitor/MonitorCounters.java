@@ -2,12 +2,12 @@
 package io.quorate.health.monitor;
 
 /**
- * How often a monitor has read the cluster, and how often it got no answer.
+ * Counters of a monitor's polls and failures.
  *
- * @param looks how often it looked at the cluster, also where nobody answered
- * @param unanswered how many of them nobody answered
- * @param skipped how often it only tested the bootstrap servers, because the cluster had not answered several times in a row
- * @param newClients how often it made a new client after the first
+ * @param looks the number of polls, including those without a response
+ * @param unanswered the number of polls to which no broker responded
+ * @param skipped the number of times that only the bootstrap servers were tested, after several consecutive polls without a response
+ * @param newClients the number of times that the client was recreated
  * @param listenerFailures how many exceptions listeners have thrown
  */
 public record MonitorCounters(long looks, long unanswered, long skipped, long newClients, long listenerFailures) {}

@@ -2,10 +2,10 @@
 package io.quorate.health.monitor;
 
 /**
- * A simple answer for an application's own health endpoint.
+ * The result of a liveness or readiness check, for an application's health endpoint.
  *
- * @param ok whether all is well
- * @param reason why, for people
+ * @param ok whether the check passed
+ * @param reason a human-readable reason
  */
 public record ProbeAnswer(boolean ok, String reason) {
     static ProbeAnswer yes(String reason) {

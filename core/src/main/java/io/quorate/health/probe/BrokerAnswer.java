@@ -8,15 +8,15 @@ public sealed interface BrokerAnswer {
     /** {@return the broker} */
     int nodeId();
 
-    /** {@return it for people; a sentence} */
+    /** {@return a human-readable sentence} */
     String describe();
 
     /**
      * The record was written to every in-sync replica and read back.
      *
      * @param nodeId the broker
-     * @param written from sending to the acknowledgement of all in-sync replicas
-     * @param endToEnd from sending to having read it back
+     * @param written the time from the send until all in-sync replicas acknowledged the record
+     * @param endToEnd the time from the send until the record was read back
      */
     record Answered(int nodeId, Duration written, Duration endToEnd) implements BrokerAnswer {
         @Override
@@ -30,8 +30,8 @@ public sealed interface BrokerAnswer {
      * The record was not written, or not read back, in time.
      *
      * @param nodeId the broker
-     * @param after how long it was waited for
-     * @param cause what Kafka said
+     * @param after how long the probe waited
+     * @param cause the error message
      */
     record Failed(int nodeId, Duration after, String cause) implements BrokerAnswer {
         @Override
@@ -42,11 +42,10 @@ public sealed interface BrokerAnswer {
     }
 
     /**
-     * The broker leads no partition of the probe's topic now, so nothing was sent through it. That says nothing about how
-     * fast it is.
+     * The broker was not probed, because it currently leads no partition of the probe topic. This implies nothing about its latency.
      *
      * @param nodeId the broker
-     * @param reason why, for example that its partition is led by another broker until leaders are balanced again
+     * @param reason the reason, for example that its partition is led by another broker until leaders are balanced again
      */
     record LeadsNothing(int nodeId, String reason) implements BrokerAnswer {
         @Override

@@ -33,12 +33,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one record through each broker with {@code acks=all}, reads it back, and measures both. It sees what metadata
- * do not: a broker that is registered and hangs.
+ * Writes one record through each broker with {@code acks=all}, reads it back, and measures both latencies. This detects a broker that is
+ * registered but hung, which metadata does not show.
  *
- * <p>The topic has a partition for each broker, which that broker leads when all is well; only {@link #prepareTopic} makes
- * it. Records have 8 bytes and are deleted after 10 minutes, so a probe a second stays below 100 kB for each broker and
- * replica, in at most two segments of 1 MiB.
+ * <p>The topic has a partition for each broker, which that broker normally leads; only {@link #prepareTopic} creates it. Records have 8
+ * bytes and are deleted after 10 minutes, so one probe per second stays below 100 kB for each broker and replica, in at most two segments
+ * of 1 MiB.
  *
  * <p>Thread-safe: one run at a time.
  */
@@ -70,11 +70,11 @@ public final class BrokerProbe implements AutoCloseable {
     }
 
     /**
-     * Makes the topic, or adds partitions to it for brokers that are new. Changes nothing if each online broker has its
-     * partition. To be called once, and again after brokers were added.
+     * Creates the probe topic, or adds partitions for new brokers. Changes nothing if each online broker has its partition. Call it once,
+     * and again after brokers were added.
      *
-     * @return what was done, for people
-     * @throws ProbeTopicException if the topic could not be made
+     * @return a human-readable summary of the changes
+     * @throws ProbeTopicException if the topic could not be created
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public synchronized String prepareTopic() {
@@ -85,10 +85,10 @@ public final class BrokerProbe implements AutoCloseable {
     }
 
     /**
-     * Sends a record through each online broker and reads it back. Blocks at most a few time-outs. The first run makes the
-     * connections, so it takes longer.
+     * Sends a record through each online broker and reads it back. Blocks for a few timeouts at most. The first run opens the connections,
+     * so it takes longer.
      *
-     * @return an answer for each online broker
+     * @return a result for each online broker
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public synchronized ProbeReport run() {
@@ -247,7 +247,7 @@ public final class BrokerProbe implements AutoCloseable {
         /**
          * Sets the topic. If not set, {@code quorate-probe}.
          *
-         * @param name its name; nobody else should write to it
+         * @param name the topic name; no other client should write to the topic
          * @return this builder
          */
         public Builder topic(String name) {

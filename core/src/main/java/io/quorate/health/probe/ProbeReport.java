@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 /**
  * The result of one run of the probe.
  *
- * @param at when it began
- * @param answers one for each broker, by node id; empty if the probe could not begin
- * @param problem why it could not begin, for example that its topic does not exist; empty if it could
+ * @param at the start time of the run
+ * @param answers a result for each broker, by node id; empty if the probe could not start
+ * @param problem why it could not start, for example that its topic does not exist; empty if it could
  */
 public record ProbeReport(Instant at, List<BrokerAnswer> answers, Optional<String> problem) {
     /** Copies the answers. */
@@ -20,16 +20,16 @@ public record ProbeReport(Instant at, List<BrokerAnswer> answers, Optional<Strin
     }
 
     /**
-     * Finds the answer of a broker.
+     * Returns the result for a broker.
      *
      * @param nodeId the broker
-     * @return its answer; empty if it was not online
+     * @return the result; empty if the broker was not online
      */
     public Optional<BrokerAnswer> answer(int nodeId) {
         return answers.stream().filter(answer -> answer.nodeId() == nodeId).findFirst();
     }
 
-    /** {@return it for people; a line for each broker} */
+    /** {@return human-readable text with a line for each broker} */
     public String describe() {
         return problem.orElseGet(
                 () -> answers.stream().map(BrokerAnswer::describe).collect(Collectors.joining("\n")));

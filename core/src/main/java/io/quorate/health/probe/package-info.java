@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Writes a small record through each broker and reads it back, if you ask for it.
- */
+/** An optional end-to-end probe that produces a small record through each broker and consumes it. */
 @NullMarked
 package io.quorate.health.probe;
 
