@@ -18,8 +18,8 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * Sockets that connect as Kafka's clients do: with TLS, and with their trust store and certificate, where their settings say so.
- * For code that contacts a node without {@code Admin}, such as {@link KafkaVersionProbe}.
+ * Sockets that connect as Kafka's clients do: with TLS, and with their trust store and certificate, if so configured. For code that
+ * contacts a node without {@code Admin}, such as {@link KafkaVersionProbe}.
  *
  * <pre>{@code
  * UpgradeObserver.builder(admin).sockets(ClientSockets.of(clientConfig))
@@ -31,10 +31,10 @@ public final class ClientSockets {
     private ClientSockets() {}
 
     /**
-     * Returns what connects to where a client with these settings connects to.
+     * Returns a socket factory that connects as a Kafka client with these settings would.
      *
-     * @param clientConfig the settings of a client; only {@code security.protocol} and {@code ssl.*} count
-     * @return plain sockets, or TLS
+     * @param clientConfig the settings of a client; only {@code security.protocol} and {@code ssl.*} are used
+     * @return a factory for plaintext or TLS sockets
      * @throws org.apache.kafka.common.KafkaException if a key store cannot be read
      */
     public static SocketFactory of(Map<String, ?> clientConfig) {

@@ -9,19 +9,18 @@ import java.util.List;
 @FunctionalInterface
 public interface ClusterCondition {
     /**
-     * Returns what is still missing.
+     * Returns the reasons why the condition is not met.
      *
-     * @param state the cluster as it was just seen
-     * @return a sentence for each thing; empty if the condition holds. A section that could not be read is something
-     *     missing, too
+     * @param state the observed cluster state
+     * @return a sentence for each reason; empty if the condition holds. A section that could not be read is also a reason
      */
     List<String> missing(ClusterState state);
 
     /**
-     * Returns the condition that this one and another both hold.
+     * Returns a condition that holds if both this condition and another hold.
      *
-     * @param other the other one
-     * @return both
+     * @param other the other condition
+     * @return the combined condition
      */
     default ClusterCondition and(ClusterCondition other) {
         return state -> {

@@ -18,9 +18,9 @@ public final class ClusterConditions {
     private ClusterConditions() {}
 
     /**
-     * Brokers are registered and not fenced. Needs no section.
+     * Returns a condition that the given brokers are registered and not fenced. Needs no section.
      *
-     * @param nodeIds which
+     * @param nodeIds the broker ids
      * @return the condition
      */
     public static ClusterCondition brokersOnline(Set<Integer> nodeIds) {
@@ -35,12 +35,12 @@ public final class ClusterConditions {
     }
 
     /**
-     * Topics are there. Needs {@link Section#TOPICS}.
+     * Returns a condition that the given topics exist. Needs {@link Section#TOPICS}.
      *
      * <p>A topic that was just created is not known to every broker at once; {@link #everyIsrFull} says nothing about a
      * topic that it does not see, so wait for both.
      *
-     * @param names which
+     * @param names the topic names
      * @return the condition
      */
     public static ClusterCondition topicsExist(Set<String> names) {
@@ -55,9 +55,9 @@ public final class ClusterConditions {
     }
 
     /**
-     * Every replica of the chosen topics is in the ISR, and each partition has a leader. Needs {@link Section#TOPICS}.
+     * Returns a condition that every partition of the selected topics has a leader and a full ISR. Needs {@link Section#TOPICS}.
      *
-     * @param topics tells by name
+     * @param topics tests a topic name
      * @return the condition
      */
     public static ClusterCondition everyIsrFull(Predicate<String> topics) {
@@ -77,9 +77,9 @@ public final class ClusterConditions {
     }
 
     /**
-     * Nodes vote in the metadata quorum, and it has a leader. Needs {@link Section#QUORUM}.
+     * Returns a condition that the given nodes are voters and the metadata quorum has a leader. Needs {@link Section#QUORUM}.
      *
-     * @param nodeIds which
+     * @param nodeIds the node ids
      * @return the condition
      */
     public static ClusterCondition quorumVoters(Set<Integer> nodeIds) {
@@ -99,7 +99,7 @@ public final class ClusterConditions {
     }
 
     /**
-     * No partition is being reassigned. Needs {@link Section#REASSIGNMENTS}.
+     * Returns a condition that no partition is being reassigned. Needs {@link Section#REASSIGNMENTS}.
      *
      * @return the condition
      */

@@ -5,7 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.DiagnosedGap;
 
-/** No broker of the cluster answered, so nothing is known about it. */
+/** Thrown if a cluster cannot be observed because no broker responded. */
 public final class ClusterObservationException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

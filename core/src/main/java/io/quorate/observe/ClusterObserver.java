@@ -222,8 +222,8 @@ public final class ClusterObserver {
 
         /**
          * Acknowledges that the principal may describe every topic, where that cannot be verified: without DESCRIBE on the cluster, or on a
-         * service that reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic refuse there. Topics that are
-         * known to be hidden are reported either way.
+         * service that reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic refuse there. Topics that
+         * are known to be hidden are reported either way.
          *
          * @return this builder
          */
@@ -233,8 +233,8 @@ public final class ClusterObserver {
         }
 
         /**
-         * Leaves {@link ClusterState#topicVisibility()} unknown, for frequent polls and for callers that need only some topics. If not set, it
-         * is checked whenever topics are listed, which takes a few more requests unless log dirs are read anyway.
+         * Leaves {@link ClusterState#topicVisibility()} unknown, for frequent polls and for callers that need only some topics. If not set,
+         * it is checked whenever topics are listed, which takes a few more requests unless log dirs are read anyway.
          *
          * @return this builder
          */

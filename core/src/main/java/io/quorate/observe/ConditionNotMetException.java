@@ -27,7 +27,7 @@ public final class ConditionNotMetException extends KafkaOperationException {
         this.missing = new ArrayList<>(missing);
     }
 
-    /** {@return what was still missing at the last look; a sentence for each thing} */
+    /** {@return the conditions that were unmet at the last poll, one sentence each} */
     public List<String> missing() {
         return List.copyOf(missing);
     }

@@ -65,10 +65,10 @@ public final class ConnectionDiagnosis implements OperationResult {
     }
 
     /**
-     * Tests the connection, and waits up to 5 s for an address that stays silent.
+     * Tests the connection, and waits up to 5 s for an address that does not respond.
      *
      * @param settings the settings of a producer, consumer, {@code Admin} or Streams application
-     * @return what was found; invalid settings are a finding too
+     * @return the diagnosis; invalid settings are a finding too
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public static ConnectionDiagnosis of(Map<String, ?> settings) {
@@ -76,7 +76,7 @@ public final class ConnectionDiagnosis implements OperationResult {
     }
 
     /**
-     * {@return what was found; see {@link #of(Map)}}
+     * {@return the diagnosis; see {@link #of(Map)}}
      * @param settings the settings of a Kafka client, including their defaults
      */
     public static ConnectionDiagnosis of(Properties settings) {
@@ -87,9 +87,9 @@ public final class ConnectionDiagnosis implements OperationResult {
     }
 
     /**
-     * {@return what was found; see {@link #of(Map)}}
+     * {@return the diagnosis; see {@link #of(Map)}}
      * @param settings the settings of a Kafka client
-     * @param timeout how long an address may stay silent at each step, after which it gets a second, shorter attempt; more than zero
+     * @param timeout how long to wait for an address at each step, after which it gets a second, shorter attempt; more than zero
      */
     public static ConnectionDiagnosis of(Map<String, ?> settings, Duration timeout) {
         Duration patience = Durations.positive("timeout", timeout);
@@ -118,12 +118,12 @@ public final class ConnectionDiagnosis implements OperationResult {
         return definite;
     }
 
-    /** {@return the kind of the first thing that did not work; empty on success} */
+    /** {@return the kind of the first failure; empty on success} */
     public Optional<ConnectionProblem> problem() {
         return Optional.ofNullable(problem);
     }
 
-    /** {@return what was seen, on one line} */
+    /** {@return a one-line summary of the diagnosis} */
     public String summary() {
         return summary;
     }

@@ -43,6 +43,6 @@ public enum ConnectionProblem {
     LOGIN_FAILED,
     /** A bootstrap server works, but an address that the cluster advertises does not. */
     ADVERTISED_ADDRESS,
-    /** A step failed, and what was seen does not tell why. */
+    /** A step failed, and the cause could not be determined. */
     UNDETERMINED
 }

@@ -33,13 +33,12 @@ import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Reads the features and protocol versions that each node supports; {@code Upgrades.brokerVersions} in {@code quorate-upgrade}
- * derives the Kafka release from them. Brokers are asked through {@code Admin}: for the features that they
- * support, and for {@code inter.broker.protocol.version} where there is no {@code metadata.version} among them.
- * Controllers, and brokers that answered neither, are asked for their {@code ApiVersions} on a connection of its own,
- * which needs an endpoint and no authorization.
+ * Reads the features and protocol versions that each node supports; {@code Upgrades.brokerVersions} in {@code quorate-upgrade} derives the
+ * Kafka release from them. Brokers are asked through {@code Admin}: for the features that they support, and for
+ * {@code inter.broker.protocol.version} where there is no {@code metadata.version} among them. Controllers, and brokers that answered
+ * neither, are asked for their {@code ApiVersions} on a separate connection, which needs an endpoint and no authorization.
  *
- * <p>Run on Kafka 2.1 to 4.3. It changes nothing in the cluster. Thread-safe. The caller owns {@code Admin}.
+ * <p>Tested on Kafka 2.1 to 4.3. It changes nothing in the cluster. Thread-safe. The caller owns {@code Admin}.
  */
 public final class KafkaVersionProbe {
     private static final String METADATA_VERSION = "metadata.version";
@@ -67,11 +66,11 @@ public final class KafkaVersionProbe {
     }
 
     /**
-     * Asks nodes. Blocks for a few call time-outs at most for each node that does not answer.
+     * Queries the given nodes. Blocks for a few call timeouts at most for each node that does not respond.
      *
      * @param brokers nodes that {@code Admin} can reach
-     * @param controllers nodes that it cannot; a node in both is asked as a broker
-     * @return an answer for each, by node id; what was not answered is a gap in it
+     * @param controllers nodes that {@code Admin} cannot reach; a node in both sets is queried as a broker
+     * @return the result for each node, by node id; failed requests appear as gaps
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Map<Integer, NodeSoftware> observe(Set<Integer> brokers, Set<Integer> controllers) {
@@ -119,7 +118,7 @@ public final class KafkaVersionProbe {
     }
 
     /**
-     * Asks a broker for the feature levels that it takes for finalized. Brokers hear of a change one after the other.
+     * Reads the finalized feature levels as one broker sees them. Brokers learn of a change at different times.
      *
      * @param broker a node that {@code Admin} can reach
      * @return the levels by feature; a gap while the broker does not know them
@@ -142,11 +141,11 @@ public final class KafkaVersionProbe {
     }
 
     /**
-     * Asks a controller whether it runs with {@code zookeeper.metadata.migration.enable}. As long as one does, the migration
-     * from ZooKeeper is not finalized, and no broker tells.
+     * Asks a controller whether it runs with {@code zookeeper.metadata.migration.enable}. As long as one does, the migration from ZooKeeper
+     * is not finalized, which brokers do not report.
      *
-     * @param controller a node whose endpoint was named
-     * @return whether it does; a gap if it did not answer
+     * @param controller a node whose endpoint was set on the builder
+     * @return whether migration is enabled; a gap if the controller did not respond
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Boolean> isMigratingFromZooKeeper(int controller) {
@@ -261,11 +260,11 @@ public final class KafkaVersionProbe {
         }
 
         /**
-         * Names where a node listens, for the question that {@code Admin} cannot ask. If not set for a node, it is asked
-         * through {@code Admin} only.
+         * Sets the endpoint of a node, for the {@code ApiVersions} request that {@code Admin} does not expose. A node without an endpoint
+         * is queried through {@code Admin} only.
          *
          * @param nodeId the node
-         * @param endpoint any of its listeners; a controller's for a controller
+         * @param endpoint any of its listeners; a controller listener for a controller
          * @return this builder
          */
         public Builder endpoint(int nodeId, Endpoint endpoint) {
@@ -274,7 +273,7 @@ public final class KafkaVersionProbe {
         }
 
         /**
-         * Sets how long each call may take. If not set, 10 s.
+         * Sets the timeout of each call. The default is 10 s.
          *
          * @param value more than zero
          * @return this builder
@@ -286,9 +285,9 @@ public final class KafkaVersionProbe {
         }
 
         /**
-         * Sets what connects to the endpoints; {@link ClientSockets#of} where they speak TLS. If not set, plain sockets.
+         * Sets the socket factory for the endpoints; use {@link ClientSockets#of} for TLS. The default is plaintext sockets.
          *
-         * @param value makes unconnected sockets
+         * @param value a factory that can create unconnected sockets
          * @return this builder
          */
         public Builder sockets(SocketFactory value) {

@@ -2,7 +2,7 @@
 package io.quorate.observe;
 
 /**
- * A part of a cluster's state that can be read by itself. The brokers are always asked for.
+ * A section of cluster state that can be read independently. The brokers are always read.
  *
  * <p>Later releases may add constants.
  */
@@ -13,12 +13,12 @@ public enum Section {
     FEATURES,
     /** Topics and partitions. */
     TOPICS,
-    /** The configs of topics that decide about safety. */
+    /** The configs of topics that affect safety. */
     TOPIC_CONFIGS,
-    /** The configs of brokers that decide about safety, and the cluster-wide defaults. */
+    /** The configs of brokers that affect safety, and the cluster-wide defaults. */
     BROKER_CONFIGS,
     /** The ongoing reassignments. Needs Kafka 2.4. */
     REASSIGNMENTS,
-    /** The log dirs and the sizes of what is in them. Free space needs Kafka 3.3 (KIP-827). */
+    /** The log dirs and the sizes of their replicas. Free space needs Kafka 3.3 (KIP-827). */
     LOG_DIRS
 }

@@ -37,8 +37,8 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads how far topics with {@code remote.storage.enable=true} have been uploaded. It changes nothing in the cluster. Topics with {@code
- * remote.log.copy.disable=true} are left out: nothing of them waits for an upload.
+ * Reads how far topics with {@code remote.storage.enable=true} have been uploaded. It changes nothing in the cluster. Topics with
+ * {@code remote.log.copy.disable=true} are left out: they have no pending uploads.
  *
  * <p>Needs Kafka 3.9 (KIP-1005), {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the topics, and {@code DESCRIBE} on the cluster.
  * Thread-safe. The caller owns {@code Admin} and closes it.
@@ -66,22 +66,22 @@ public final class TieredStorage {
     }
 
     /**
-     * Returns a reader. {@code Quorate.tieredStorage()} is the short way.
+     * Returns a reader. {@code Quorate.tieredStorage()} is a shortcut.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the deadline of each call
+     * @param callTimeout the timeout of each call
      * @param time the clock by which retention is counted
      * @return the reader
-     * @throws IllegalArgumentException if the deadline is not more than zero
+     * @throws IllegalArgumentException if the timeout is not more than zero
      */
     public static TieredStorage using(Admin admin, Duration callTimeout, Time time) {
         return new TieredStorage(admin, callTimeout, time);
     }
 
     /**
-     * Reads all tiered partitions once. Blocks for a few call time-outs at most.
+     * Reads all tiered partitions once. Blocks for a few call timeouts at most.
      *
-     * @return the partitions, in order; what could not be read is a gap
+     * @return the partitions, sorted, with gaps for failed reads
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<TieredPartition>> observe() {
@@ -102,7 +102,7 @@ public final class TieredStorage {
      * Like {@link #observe()}, for a cluster that you have just read. Sends no request if it has no tiered topic.
      *
      * @param cluster the cluster, with its topics and their configs
-     * @return the partitions, in order; what could not be read is a gap
+     * @return the partitions, sorted, with gaps for failed reads
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<TieredPartition>> observe(ClusterState cluster) {
