@@ -3,7 +3,7 @@ package io.quorate.cluster;
 
 import io.quorate.internal.text.Text;
 
-/** Amounts of data as people read them. */
+/** Formats byte counts as human-readable text. */
 public final class Bytes {
     private Bytes() {}
 

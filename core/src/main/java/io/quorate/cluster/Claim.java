@@ -40,8 +40,8 @@ public final class Claim {
     /**
      * {@return a claim on nodes}
      * @param nodes their ids; none for the whole cluster
-     * @param holder who holds it
-     * @param purpose what for
+     * @param holder the holder of the claim
+     * @param purpose the purpose of the claim
      * @param expires when it ends unless it is renewed
      */
     public static Claim on(Set<Integer> nodes, String holder, String purpose, Instant expires) {
@@ -84,7 +84,7 @@ public final class Claim {
         return holder;
     }
 
-    /** {@return what it was taken for} */
+    /** {@return the purpose of the claim} */
     public String purpose() {
         return purpose;
     }

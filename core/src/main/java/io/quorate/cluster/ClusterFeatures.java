@@ -8,7 +8,7 @@ import java.util.OptionalInt;
  * The finalized feature levels of a cluster.
  *
  * @param finalized level by feature name, for example {@code metadata.version -> 30}
- * @param supported the levels that the broker which was asked knows, by feature name; empty where nobody asked
+ * @param supported the levels that the responding broker supports, by feature name; empty if they were not requested
  */
 public record ClusterFeatures(Map<String, Integer> finalized, Map<String, VersionRange> supported) {
     private static final String KRAFT_VERSION = "kraft.version";
@@ -20,7 +20,7 @@ public record ClusterFeatures(Map<String, Integer> finalized, Map<String, Versio
     }
 
     /**
-     * Copies the levels; nobody asked which are supported.
+     * Creates an instance with finalized levels only.
      *
      * @param finalized level by feature name
      */
@@ -40,8 +40,7 @@ public record ClusterFeatures(Map<String, Integer> finalized, Map<String, Versio
     }
 
     /**
-     * Tells whether controllers can be added to and removed from the quorum while it runs (KIP-853): {@code
-     * kraft.version} 1 or higher.
+     * Returns whether controllers can be added to and removed from the quorum while it runs (KIP-853): {@code kraft.version} 1 or higher.
      *
      * @return {@code true} if the quorum is dynamic
      */

@@ -4,39 +4,39 @@ package io.quorate.cluster;
 /**
  * The value of one config and where it comes from.
  *
- * @param value the effective value, as the broker writes it
- * @param source who set it
+ * @param value the effective value, as the broker reports it
+ * @param source the config source
  */
 public record ConfigValue(String value, Source source) {
     private static final String HIDDEN = "[hidden]";
 
-    /** Who set a config, the strongest first. */
+    /** The source of a config value, in order of precedence. */
     public enum Source {
         /** Set on the topic. */
         DYNAMIC_TOPIC,
-        /** Set on one broker while it runs. */
+        /** A dynamic per-broker config. */
         DYNAMIC_BROKER,
-        /** Set for all brokers while they run. */
+        /** A dynamic cluster-wide broker default. */
         DYNAMIC_CLUSTER_DEFAULT,
         /** Written in the broker's properties file. */
         STATIC_BROKER,
-        /** Nobody set it. */
+        /** Kafka's default value. */
         DEFAULT,
-        /** Something else, or not said. */
+        /** Another or an unknown source. */
         OTHER
     }
 
     /**
-     * Returns a value that brokers tell nobody.
+     * Returns a placeholder for a sensitive value, which brokers do not disclose.
      *
-     * @param source who set it
-     * @return that it is set, without the value
+     * @param source the config source
+     * @return a value that only indicates that the config is set
      */
     public static ConfigValue hidden(Source source) {
         return new ConfigValue(HIDDEN, source);
     }
 
-    /** {@return whether it is only known that it is set} */
+    /** {@return whether the config is set but its value is not disclosed} */
     public boolean isHidden() {
         return value.equals(HIDDEN);
     }

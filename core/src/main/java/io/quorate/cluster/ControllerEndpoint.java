@@ -2,7 +2,7 @@
 package io.quorate.cluster;
 
 /**
- * Where a controller listens for the quorum.
+ * The endpoint of a controller listener.
  *
  * @param listener the listener's name, for example {@code CONTROLLER}
  * @param endpoint host and port

@@ -8,34 +8,34 @@ import org.apache.kafka.common.errors.TimeoutException;
 /**
  * Something that could not be read from the cluster, and why.
  *
- * @param subject what was asked for, for example {@code configs of topic orders}
- * @param kind the class of the reason: absent, denied and unreachable are three different answers
- * @param cause what Kafka said
+ * @param subject the requested data, for example {@code configs of topic orders}
+ * @param kind the category of the failure, which distinguishes absent, denied and unreachable
+ * @param cause the error message
  */
 public record Gap(String subject, Kind kind, String cause) {
     /** Why something could not be read. */
     public enum Kind {
         /** The principal may not read it. */
         DENIED,
-        /** Nobody answered in time. */
+        /** No response arrived in time. */
         UNREACHABLE,
         /**
-         * The brokers are too old to know the question, or what it is about is switched off. Or the kafka-clients on the
-         * class path is too old to ask it, which {@link Gap#needsNewerClient()} tells.
+         * The brokers are too old to support the request, the feature is disabled, or the kafka-clients on the class path is too old to
+         * send the request (see {@link Gap#needsNewerClient()}).
          */
         UNSUPPORTED,
-        /** It was there when listed and gone when asked. */
+        /** The resource was not found, for example because it was deleted after it was listed. */
         VANISHED,
         /** Any other error. */
         FAILED,
-        /** Nobody asked. */
+        /** The data was not requested. */
         NOT_ASKED
     }
 
     private static final String TOPIC = "topic ";
     private static final String NEEDS_CLIENT = "needs kafka-clients ";
 
-    /** Creates a gap. Where Kafka gave no error, the kind decides the cause of an exception for it. */
+    /** Creates a gap. If Kafka returned no error, the kind determines the cause of any exception thrown for the gap. */
     public Gap {
         if (kind == Kind.DENIED || kind == Kind.UNREACHABLE) {
             cause = Reasons.typed(cause, kind == Kind.DENIED ? AuthorizationException::new : TimeoutException::new);
@@ -43,7 +43,7 @@ public record Gap(String subject, Kind kind, String cause) {
     }
 
     /**
-     * Returns the subject of a gap that a whole topic leaves.
+     * Returns the gap subject for a topic that could not be read.
      *
      * @param name the topic
      * @return the subject
@@ -53,7 +53,7 @@ public record Gap(String subject, Kind kind, String cause) {
     }
 
     /**
-     * Returns the subject of a gap that the configs of a topic leave.
+     * Returns the gap subject for topic configs that could not be read.
      *
      * @param name the topic
      * @return the subject
@@ -63,12 +63,12 @@ public record Gap(String subject, Kind kind, String cause) {
     }
 
     /**
-     * Returns the gap that is left where kafka-clients is too old to ask.
+     * Returns a gap for a request that the kafka-clients on the class path is too old to send.
      *
-     * @param subject what would be asked for
-     * @param needed the first version that can
+     * @param subject the requested data
+     * @param needed the first kafka-clients version that supports the request
      * @param present the version on the class path
-     * @return the gap, unsupported
+     * @return an {@code UNSUPPORTED} gap
      */
     public static Gap ofOldClient(String subject, String needed, String present) {
         return new Gap(
@@ -76,20 +76,16 @@ public record Gap(String subject, Kind kind, String cause) {
     }
 
     /**
-     * Tells whether a newer kafka-clients could ask. What the cluster does not support, it does not have; what only the client
-     * does not support may be there.
+     * Returns whether reading the data requires a newer kafka-clients. Data that the cluster does not support cannot exist, whereas data
+     * that only the client does not support may exist.
      *
-     * @return {@code true} for gaps {@linkplain #ofOldClient of an old client}, also when they were read from a backup
+     * @return {@code true} for gaps {@linkplain #ofOldClient of an old client}, even if they were read from a backup
      */
     public boolean needsNewerClient() {
         return kind == Kind.UNSUPPORTED && cause.startsWith(NEEDS_CLIENT);
     }
 
-    /**
-     * Returns the gap as a sentence for people.
-     *
-     * @return for example {@code quorum: UNREACHABLE (TimeoutException: ...)}
-     */
+    /** {@return a human-readable description, for example {@code quorum: UNREACHABLE (TimeoutException: ...)}} */
     public String describe() {
         // What is not found may never have existed, as after a typo.
         if (kind == Kind.VANISHED) {

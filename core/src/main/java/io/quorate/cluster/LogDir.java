@@ -10,13 +10,13 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * A log dir of a broker.
  *
- * @param path where it is on that broker
- * @param problem what is wrong with it, for example that its disk failed; empty if it is healthy
- * @param space how full its volume is; empty where the broker does not say (before Kafka 3.3)
- * @param cordoned {@code true} if the broker puts no new replica here of its own accord (KIP-1066); {@code false} where the
- *     broker does not say (before Kafka 4.3)
- * @param sizes the bytes of each replica in it; replicas that are being moved here from another log dir not counted. Kept in
- *     arrays: entries are made when they are asked for, so prefer {@link #size}
+ * @param path the path on the broker
+ * @param problem its error, for example that its disk failed; empty if it is healthy
+ * @param space the total and usable space of its volume; empty if the broker does not report it (before Kafka 3.3)
+ * @param cordoned {@code true} if the broker does not automatically place new replicas here (KIP-1066); {@code false} if the broker does
+ *     not report it (before Kafka 4.3)
+ * @param sizes the size of each replica in bytes, excluding replicas being moved here from another log dir. The map is backed by arrays and
+ *     creates entries on demand, so prefer {@link #size}
  */
 public record LogDir(
         String path,
@@ -25,10 +25,10 @@ public record LogDir(
         boolean cordoned,
         Map<TopicPartition, Long> sizes) {
     /**
-     * The room on the volume of a log dir (KIP-827).
+     * The capacity of the volume of a log dir (KIP-827).
      *
      * @param totalBytes the size of the volume
-     * @param usableBytes what can still be written
+     * @param usableBytes the usable free space
      */
     public record Space(long totalBytes, long usableBytes) {}
 
@@ -38,11 +38,11 @@ public record LogDir(
     }
 
     /**
-     * Describes a log dir that is not cordoned.
+     * Creates a log dir that is not cordoned.
      *
-     * @param path where it is on that broker
-     * @param problem what is wrong with it
-     * @param space how full its volume is
+     * @param path the path on the broker
+     * @param problem its error
+     * @param space the total and usable space of its volume
      * @param sizes the bytes of each replica in it
      */
     public LogDir(String path, Optional<String> problem, Optional<Space> space, Map<TopicPartition, Long> sizes) {
@@ -52,7 +52,7 @@ public record LogDir(
     /**
      * Returns the size of a replica in this log dir.
      *
-     * @param partition whose
+     * @param partition the partition
      * @return bytes, or empty if it has no replica here
      */
     public OptionalLong size(TopicPartition partition) {

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The controllers of a cluster and how far each has replicated the metadata log. The active controller is the leader of
- * this quorum and nothing else: the controller that {@code Admin.describeCluster()} names is an arbitrary broker. A voter is
- * a node id and a directory id together: a controller with a new disk only observes, while its old entry still counts.
+ * The controllers of a cluster and how far each has replicated the metadata log. The active controller is always the leader of this quorum:
+ * the controller that {@code Admin.describeCluster()} names is an arbitrary broker. A voter is identified by node id and directory id: a
+ * controller with a new disk is an observer, while its old entry remains a voter.
  *
- * @param leadership who leads
+ * @param leadership the leader, its epoch and the high watermark
  * @param voters the controllers that vote
- * @param observers the nodes that only follow: brokers, and controllers that are not voters
- * @param endpoints where voters listen, by node id; empty where the brokers do not say (before Kafka 3.9)
+ * @param observers the nodes that replicate without voting: brokers, and controllers that are not voters
+ * @param endpoints the endpoints of the voters, by node id; empty if the brokers do not report it (before Kafka 3.9)
  */
 public record MetadataQuorum(
         Leadership leadership,
@@ -28,11 +28,11 @@ public record MetadataQuorum(
         Map<Integer, List<ControllerEndpoint>> endpoints) {
 
     /**
-     * Who leads the quorum.
+     * The leader state of the quorum.
      *
      * @param leaderId the node id of the active controller, or -1 if there is none
      * @param epoch the leader's epoch
-     * @param highWatermark the end of what a majority has
+     * @param highWatermark the offset up to which a majority has replicated the metadata log
      */
     public record Leadership(int leaderId, int epoch, long highWatermark) {}
 
@@ -44,14 +44,14 @@ public record MetadataQuorum(
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, node -> List.copyOf(node.getValue())));
     }
 
-    /** {@return the smallest number of voters that can decide; more than half of the voters} */
+    /** {@return the number of voters that form a majority, that is, more than half} */
     public int majority() {
         return voters.size() / 2 + 1;
     }
 
     /**
-     * Finds a node in the quorum. A controller with a new disk is there twice, as the voter that it was and as the observer that
-     * it is: this is the one that asked the leader last.
+     * Finds a node in the quorum. A controller with a new disk appears twice, as its old voter entry and as an observer; this method
+     * returns the entry that fetched from the leader most recently.
      *
      * @param nodeId its node id
      * @return the voter or observer, or empty if the quorum does not know it
@@ -63,7 +63,7 @@ public record MetadataQuorum(
     }
 
     /**
-     * Tells whether a node votes, as it is now: one with a new disk does not, whatever it did before.
+     * Returns whether a node is currently a voter. A former voter that runs with a new disk is not.
      *
      * @param nodeId its node id
      * @return {@code true} if it is a voter, running or not
@@ -73,9 +73,9 @@ public record MetadataQuorum(
     }
 
     /**
-     * Returns the controllers that run and do not vote because their vote belongs to a disk that they no longer have.
+     * Returns the running controllers that cannot vote because their voter entry refers to a metadata directory that they no longer have.
      *
-     * @return in ascending order of node ids; mostly none
+     * @return the controllers, sorted by node id; usually empty
      */
     public List<ReplacedVoter> replacedVoters() {
         return voters.stream()
@@ -87,9 +87,9 @@ public record MetadataQuorum(
     }
 
     /**
-     * Returns why voters do not count, for people.
+     * Returns human-readable descriptions of the voters that are not caught up.
      *
-     * @param tolerance how far behind the leader still counts
+     * @param tolerance the maximum time that a voter may be behind the leader
      * @return a clause for each voter that has not kept up; with the remedy, where waiting would not help
      */
     public List<String> notCaughtUp(Duration tolerance) {
@@ -112,11 +112,11 @@ public record MetadataQuorum(
     }
 
     /**
-     * Finds what has taken the place of a voter whose node got a new disk: the node follows with another metadata log
-     * directory, and its seat is kept for the old one, which never votes again (KIP-853).
+     * Finds the observer entry of a voter whose disk was replaced. The node fetches with a new directory id, while the voter set still
+     * contains the old one, which never votes again (KIP-853).
      *
      * @param voter a voter
-     * @return the node as it follows now; empty if the voter is what it was
+     * @return the node's current observer entry; empty if its directory has not been replaced
      */
     public Optional<QuorumReplica> successor(QuorumReplica voter) {
         if (voter.nodeId() == leadership.leaderId() || voter.directoryId().equals(Uuid.ZERO_UUID)) {
@@ -134,7 +134,7 @@ public record MetadataQuorum(
     }
 
     /**
-     * Returns by how much a node was behind the leader when it last had everything.
+     * Returns how far a node is behind the leader, based on when it was last caught up.
      *
      * @param replica a voter or observer
      * @return the time between the leader's last caught-up time and the replica's, never negative; empty if either is not
@@ -148,13 +148,13 @@ public record MetadataQuorum(
     }
 
     /**
-     * Tells whether a node has kept up with the leader.
+     * Returns whether a node has kept up with the leader.
      *
      * @param replica a voter or observer
-     * @param tolerance how far behind still counts; {@code controller.quorum.fetch.timeout.ms} is 2 s by default, and a
-     *     reading through {@code Admin} wants at least 5 s
-     * @return {@code true} if it leads or is known to be at most {@code tolerance} behind; a voter whose disk was replaced never
-     *     is, however short ago it had everything
+     * @param tolerance the maximum time behind the leader; {@code controller.quorum.fetch.timeout.ms} is 2 s by default, and state read
+     *     through {@code Admin} needs at least 5 s
+     * @return {@code true} if it leads or is known to be at most {@code tolerance} behind; a voter whose disk was replaced never is,
+     *     however recently it was caught up
      */
     public boolean isCaughtUp(QuorumReplica replica, Duration tolerance) {
         if (voters.contains(replica) && successor(replica).isPresent()) {

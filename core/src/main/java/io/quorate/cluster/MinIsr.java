@@ -7,12 +7,12 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * Which {@code min.insync.replicas} holds for the partitions of a topic. What is set on the topic holds everywhere. Where nothing is,
- * each leader enforces the value of its own broker (Kafka 4.3.1, {@code Partition.effectiveMinIsr}), and brokers may differ unless
- * the cluster keeps eligible leader replicas. A topic whose configs were read and no broker's has the one value that was read.
+ * The effective {@code min.insync.replicas} of a topic's partitions. A topic-level value applies on every broker. Without one, each leader
+ * enforces the value of its own broker (Kafka 4.3.1, {@code Partition.effectiveMinIsr}), and brokers may differ unless eligible leader
+ * replicas are enabled. If no broker configs were read, the value reported for the topic is used.
  *
  * <p>Since Kafka 3.7, in both metadata modes, a leader caps the value at the number of replicas. An older one rejects every write with
- * {@code acks=all} to a partition that has fewer. The release follows from the finalized features or the leader's configs.
+ * {@code acks=all} to a partition that has fewer. The release is inferred from the finalized features or the leader's configs.
  */
 public final class MinIsr {
     private static final String KEY = "min.insync.replicas";
@@ -40,7 +40,7 @@ public final class MinIsr {
     }
 
     /**
-     * Returns the brokers that have a value of their own, set while they run: it beats the default of all brokers.
+     * Returns the dynamic per-broker values, which override the cluster-wide default.
      *
      * @return the values by node id, in ascending order
      */
@@ -56,7 +56,7 @@ public final class MinIsr {
     }
 
     /**
-     * Returns the lowest value among brokers that would follow a default of all brokers: those without a value of their own.
+     * Returns the lowest value among the brokers that a cluster-wide default would affect: those without a dynamic per-broker value.
      *
      * @return empty if there is no such broker, or no broker's configs were read
      */
@@ -69,7 +69,7 @@ public final class MinIsr {
     }
 
     /**
-     * Tells whether the cluster omits {@code min.insync.replicas} from a topic's configs, as Redpanda does.
+     * Returns whether the cluster omits {@code min.insync.replicas} from a topic's configs, as Redpanda does.
      *
      * @param topic the topic name
      * @return a gap if the configs were read and lack it; empty if they contain it or were not read
@@ -82,7 +82,7 @@ public final class MinIsr {
     }
 
     /**
-     * Returns how many in-sync replicas a write can be sure of, whoever leads.
+     * Returns the number of in-sync replicas guaranteed for a write, whichever broker is the leader.
      *
      * @param topic the topic's name
      * @return the lowest value that a leader may enforce; empty if the topic's configs were not read
@@ -92,7 +92,7 @@ public final class MinIsr {
     }
 
     /**
-     * Returns how many in-sync replicas keep writes going, whoever leads.
+     * Returns the number of in-sync replicas needed to keep accepting writes, whichever broker is the leader.
      *
      * @param topic the topic's name
      * @return the highest value that a leader may enforce; empty if the topic's configs were not read
@@ -102,7 +102,7 @@ public final class MinIsr {
     }
 
     /**
-     * Returns what one leader enforces.
+     * Returns the value that the given leader enforces.
      *
      * @param topic the topic's name
      * @param leader the node id of the broker that leads
@@ -130,7 +130,7 @@ public final class MinIsr {
     }
 
     /**
-     * Tells whether writes to a topic depend on a broker's release that is not known.
+     * Returns whether writes to a topic depend on a broker's release that is not known.
      *
      * @param topic the topic
      * @return a gap if a partition has fewer replicas than {@code min.insync.replicas}, and its leader may or may not cap that value

@@ -4,15 +4,15 @@ package io.quorate.cluster;
 import java.util.Map;
 
 /**
- * What one node reports about its version. The protocol never tells a release; it follows from this, down to the minor
- * number.
+ * The version information that a node reports. The Kafka protocol does not expose the release, but the major and minor version can be
+ * inferred from this information.
  *
  * @param nodeId the node
- * @param supportedFeatures the feature levels that it could finalize, by name; without {@code metadata.version} it keeps its
- *     metadata in ZooKeeper
+ * @param supportedFeatures the feature levels that it supports, by name; without {@code metadata.version} it keeps its metadata in
+ *     ZooKeeper
  * @param protocol its {@code inter.broker.protocol.version}; unavailable with gap kind {@code UNSUPPORTED} where the node has
  *     none
- * @param apis the requests that it answers, by API key; asked only where the others do not tell the release
+ * @param apis the supported API versions, by API key; requested only if the other components do not identify the release
  */
 public record NodeSoftware(
         int nodeId,

@@ -7,23 +7,19 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A part of a cluster's state: all of it, some of it, or nothing, and then why. "Could not be read" is never reported as "empty".
+ * A section of cluster state that was read fully, partly or not at all, with the reasons. A failed read is never reported as empty.
  *
- * @param <T> what the section holds
+ * @param <T> the type of the value
  */
 public sealed interface Observed<T> {
-    /** {@return what was read; also if it is partial; empty if nothing could be read} */
+    /** {@return the value, even if it is partial; empty if nothing could be read} */
     Optional<T> value();
 
-    /**
-     * Returns what is missing.
-     *
-     * @return each thing that could not be read; empty if and only if everything was
-     */
+    /** {@return the parts that could not be read; empty if and only if the section is complete} */
     List<Gap> gaps();
 
     /**
-     * Tells whether everything was read.
+     * Returns whether everything was read.
      *
      * @return {@code true} if there is no gap
      */
@@ -32,9 +28,9 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Returns what was read, or something else where nothing could be.
+     * Returns the value, or a fallback if nothing could be read.
      *
-     * @param other the stand-in
+     * @param other the fallback
      * @return the value, or {@code other}
      */
     default T orElse(T other) {
@@ -42,8 +38,8 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Returns what was read, and throws if any of it is missing. Only parts that are {@link Gap.Kind#UNSUPPORTED} may
-     * be, such as fenced brokers before Kafka 4.0, because no retry or ACL would bring them.
+     * Returns the value, or throws if it is incomplete. {@link Gap.Kind#UNSUPPORTED} gaps, such as fenced brokers before Kafka 4.0, are
+     * tolerated, because no retry or ACL would resolve them.
      *
      * @return the value
      * @throws ClusterReadException with the other gaps, or with any gap if nothing was read
@@ -56,9 +52,9 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Replaces what was read, for example with an immutable copy, and keeps the gaps.
+     * Transforms the value, for example into an immutable copy, and keeps the gaps.
      *
-     * @param change not called if nothing was read
+     * @param change the transformation; not called if nothing was read
      * @return the changed section
      */
     default Observed<T> map(UnaryOperator<T> change) {
@@ -66,10 +62,10 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Everything was read.
+     * A section that was read completely.
      *
-     * @param content what was read
-     * @param <T> what the section holds
+     * @param content the value that was read
+     * @param <T> the type of the value
      */
     record Present<T>(T content) implements Observed<T> {
         @Override
@@ -84,11 +80,11 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Some of it was read.
+     * A section that was read partially.
      *
-     * @param content what was read
-     * @param gaps what was not; at least one
-     * @param <T> what the section holds
+     * @param content the value that was read
+     * @param gaps the parts that could not be read; at least one
+     * @param <T> the type of the value
      */
     record Partial<T>(T content, List<Gap> gaps) implements Observed<T> {
         /** Copies the gaps. */
@@ -106,10 +102,10 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Nothing was read.
+     * A section that could not be read.
      *
-     * @param gap why
-     * @param <T> what the section would hold
+     * @param gap the cause of the failure
+     * @param <T> the type of the value
      */
     record Unavailable<T>(Gap gap) implements Observed<T> {
         @Override
@@ -124,12 +120,12 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Returns a section that was read, with what is missing in it.
+     * Returns a section with the given value and gaps.
      *
-     * @param content what was read
-     * @param gaps what was not; none means that all was
-     * @param <T> what the section holds
-     * @return present or partial
+     * @param content the value that was read
+     * @param gaps the parts that could not be read; empty if the section is complete
+     * @param <T> the type of the value
+     * @return a {@link Present} or {@link Partial} section
      */
     static <T> Observed<T> of(T content, List<Gap> gaps) {
         return gaps.isEmpty() ? new Present<>(content) : new Partial<>(content, gaps);
@@ -138,9 +134,9 @@ public sealed interface Observed<T> {
     /**
      * Returns a section that was read completely.
      *
-     * @param content what was read
-     * @param <T> what the section holds
-     * @return present
+     * @param content the value that was read
+     * @param <T> the type of the value
+     * @return the section
      */
     static <T> Observed<T> present(T content) {
         return new Present<>(content);
@@ -149,9 +145,9 @@ public sealed interface Observed<T> {
     /**
      * Returns a section of which nothing could be read.
      *
-     * @param gap why
-     * @param <T> what the section would hold
-     * @return unavailable
+     * @param gap the cause of the failure
+     * @param <T> the type of the value
+     * @return the section
      */
     static <T> Observed<T> unavailable(Gap gap) {
         return new Unavailable<>(gap);

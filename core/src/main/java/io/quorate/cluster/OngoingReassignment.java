@@ -8,10 +8,10 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * A partition that is being reassigned right now.
  *
- * @param partition which
+ * @param partition the partition
  * @param replicas all replicas it has while it is reassigned, old and new, in order
- * @param adding the replicas that are new
- * @param removing the replicas that will go
+ * @param adding the replicas being added
+ * @param removing the replicas being removed
  */
 public record OngoingReassignment(
         TopicPartition partition, List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
@@ -22,11 +22,7 @@ public record OngoingReassignment(
         removing = List.copyOf(removing);
     }
 
-    /**
-     * Returns where the reassignment leads.
-     *
-     * @return the replicas that will be left, in order
-     */
+    /** {@return the replicas that remain when the reassignment completes, in order} */
     public List<Integer> target() {
         List<Integer> target = new ArrayList<>(replicas);
         target.removeAll(removing);

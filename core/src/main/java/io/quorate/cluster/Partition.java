@@ -7,12 +7,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of a topic as it was seen.
+ * The observed state of one partition.
  *
  * <p>Immutable. Built with {@link #builder(int)}.
  */
 public final class Partition {
-    /** The leader of a partition that has none. */
+    /** The leader id of a partition that has no leader. */
     public static final int NO_LEADER = -1;
 
     private final int index;
@@ -34,7 +34,7 @@ public final class Partition {
     }
 
     /**
-     * Returns a builder of a partition without replicas and leader.
+     * Returns a builder for a partition without replicas and leader.
      *
      * @param index the partition's number in its topic, from 0
      * @return the builder
@@ -89,16 +89,16 @@ public final class Partition {
     /**
      * Returns the eligible leader replicas (KIP-966): out of the ISR, yet certain to have every committed record.
      *
-     * @return node ids; empty where the cluster does not keep them
+     * @return node ids; empty if ELR is not enabled
      */
     public List<Integer> elr() {
         return elr;
     }
 
     /**
-     * Returns the replicas that were last known to be eligible, when neither ISR nor ELR has any left (KIP-966).
+     * Returns the replicas that were last known to be eligible, when both the ISR and the ELR are empty (KIP-966).
      *
-     * @return node ids; empty where the cluster does not keep them
+     * @return node ids; empty if ELR is not enabled
      */
     public List<Integer> lastKnownElr() {
         return lastKnownElr;
@@ -109,18 +109,14 @@ public final class Partition {
         return replicas.isEmpty() ? NO_LEADER : replicas.get(0);
     }
 
-    /**
-     * Tells whether nobody can read or write the partition.
-     *
-     * @return {@code true} if it has no leader
-     */
+    /** {@return whether the partition has no leader, and so cannot be read or written} */
     public boolean isOffline() {
         return leader == NO_LEADER;
     }
 
     /**
-     * Tells whether the partition has fewer in-sync replicas than it should. A replica that is being copied to replace another
-     * one does not make it under-replicated.
+     * Returns whether the partition has fewer in-sync replicas than it should. A replica that is being copied to replace another one does
+     * not make it under-replicated.
      *
      * @return {@code true} if the ISR is smaller than the {@linkplain #targetReplicationFactor() target replication factor}
      */
@@ -145,7 +141,7 @@ public final class Partition {
     }
 
     /**
-     * Tells whether producers with {@code acks=all} are refused by Kafka 3.7 or newer; see {@link MinIsr#required}.
+     * Returns whether producers with {@code acks=all} are refused by Kafka 3.7 or newer; see {@link MinIsr#required}.
      *
      * @param minInSyncReplicas the topic's {@code min.insync.replicas}
      * @return {@code true} if the ISR is smaller than its effective value
@@ -154,7 +150,7 @@ public final class Partition {
         return isr.size() < effectiveMinIsr(minInSyncReplicas);
     }
 
-    /** {@return a builder with everything this partition has} */
+    /** {@return a builder initialized with this partition} */
     public Builder toBuilder() {
         Builder builder = new Builder(index);
         builder.leader = leader;

@@ -10,17 +10,16 @@ import org.apache.kafka.common.Uuid;
  * voter yet).
  *
  * @param nodeId its node id
- * @param directoryId the id of its metadata log directory; {@link Uuid#ZERO_UUID} where the brokers do not say (before
- *     Kafka 3.9)
- * @param progress how far it has come
+ * @param directoryId the id of its metadata log directory; {@link Uuid#ZERO_UUID} if the brokers do not report it (before Kafka 3.9)
+ * @param progress its replication progress
  */
 public record QuorumReplica(int nodeId, Uuid directoryId, Progress progress) {
     /**
-     * How far a replica of the metadata log has come, as its leader sees it.
+     * The replication progress of a metadata log replica, as reported by the leader.
      *
      * @param logEndOffset the end of its log
-     * @param lastFetchedAt when it last asked the leader for more; empty if never, or if the brokers do not say
-     * @param lastCaughtUpAt when it last had everything; empty if never, or if the brokers do not say
+     * @param lastFetchedAt when it last fetched from the leader; empty if never, or if the brokers do not report it
+     * @param lastCaughtUpAt when it was last caught up; empty if never, or if the brokers do not report it
      */
     public record Progress(long logEndOffset, Optional<Instant> lastFetchedAt, Optional<Instant> lastCaughtUpAt) {}
 }

@@ -4,19 +4,19 @@ package io.quorate.cluster;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A controller that runs and does not vote, because the quorum knows it by a metadata directory that it no longer has: its
- * disk was replaced or formatted again. A voter is a node id and a directory id together (KIP-853).
+ * A running controller that cannot vote because its voter entry refers to a metadata directory that it no longer has: its disk was replaced
+ * or reformatted. A voter is identified by both node id and directory id (KIP-853).
  *
  * @param nodeId the controller
- * @param votingDirectoryId the directory that votes and is gone
- * @param currentDirectoryId the directory with which the controller follows the quorum
+ * @param votingDirectoryId the id of the lost directory, which is still in the voter set
+ * @param currentDirectoryId the id of the directory with which the controller now fetches as an observer
  */
 public record ReplacedVoter(int nodeId, Uuid votingDirectoryId, Uuid currentDirectoryId) {
     /**
-     * Returns what is wrong, for people.
+     * Returns a human-readable description of the problem.
      *
-     * @return for example {@code controller 2 runs and does not vote: its vote belongs to metadata directory X, which it no
-     *     longer has}
+     * @return for example {@code controller 2 is running but is not a voter: the registered voter has metadata directory X, which the node
+     *     no longer has}
      */
     public String describe() {
         return "controller " + nodeId + " is running but is not a voter: the registered voter has metadata directory "
@@ -24,9 +24,9 @@ public record ReplacedVoter(int nodeId, Uuid votingDirectoryId, Uuid currentDire
     }
 
     /**
-     * Returns how the controller gets its vote back. The old voter goes first: Kafka takes no second one of the same node id.
+     * Returns how to make the controller a voter again. The old voter is removed first, because Kafka rejects a duplicate node id.
      *
-     * @return two commands of Kafka, which {@code Admin.removeRaftVoter} and {@code Admin.addRaftVoter} do, too
+     * @return two Kafka CLI commands, equivalent to {@code Admin.removeRaftVoter} and {@code Admin.addRaftVoter}
      */
     public String remedy() {
         return "Remove the old voter (kafka-metadata-quorum.sh --bootstrap-controller ... remove-controller --controller-id "

@@ -10,8 +10,8 @@ import org.apache.kafka.common.TopicPartition;
  * whatever {@code local.retention.ms} and {@code retention.ms} say, so uploads that fall behind fill its disk.
  *
  * @param partition the partition
- * @param offsets which part of its log is where
- * @param backlog the size of what is not uploaded; empty if the leader's log dirs or the topic's configs could not be read
+ * @param offsets the offsets that delimit the local and remote log
+ * @param backlog the size of the upload backlog; empty if the leader's log dirs or the topic's configs could not be read
  */
 public record TieredPartition(TopicPartition partition, Offsets offsets, Optional<Backlog> backlog) {
     /**
@@ -30,16 +30,16 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
     }
 
     /**
-     * The size of what has not been uploaded. {@code Admin} reports only the size of the whole local log, so these are estimates that take
-     * all its records to be of the same size.
+     * The size of the upload backlog. {@code Admin} reports only the size of the whole local log, so these are estimates that assume
+     * records of equal size.
      *
-     * @param bytes what has not been uploaded, including the active segment
+     * @param bytes the bytes not yet uploaded, including the active segment
      * @param overdueBytes the part of it that is past local retention, by size or by time; time counts only if uploads are behind
      * @param segmentBytes {@code segment.bytes} of the topic
      */
     public record Backlog(long bytes, long overdueBytes, long segmentBytes) {}
 
-    /** {@return whether more is known to wait than two full segments: the active one, and one that is being uploaded} */
+    /** {@return whether the backlog is known to exceed two full segments: the active one, and one that is being uploaded} */
     public boolean isBehind() {
         return backlog.filter(known -> known.bytes() > 2 * known.segmentBytes()).isPresent();
     }
@@ -50,7 +50,7 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
                 .isPresent();
     }
 
-    /** {@return one line for people: what waits, and how much of that is past local retention} */
+    /** {@return a human-readable line with the upload backlog, and how much of it is past local retention} */
     public String describe() {
         return partition + ": " + Text.count(offsets.pending(), "offset") + " not uploaded ("
                 + backlog.map(known -> "about " + Bytes.describe(known.bytes())

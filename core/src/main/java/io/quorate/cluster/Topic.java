@@ -18,10 +18,10 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic and its partitions as they were seen.
+ * The observed state of a topic and its partitions.
  *
- * <p>Immutable. Partitions are kept in arrays; {@link #partition(int)} and {@link #partitions()} make the objects when
- * they are asked for, so hold on to the topic, not to them.
+ * <p>Immutable. Partitions are kept in arrays; {@link #partition(int)} and {@link #partitions()} create objects on demand, so retain the
+ * topic rather than its partitions.
  */
 public final class Topic {
     private final String name;
@@ -77,7 +77,7 @@ public final class Topic {
     }
 
     /**
-     * Returns a builder of a topic without partitions.
+     * Returns a builder for a topic without partitions.
      *
      * @param name the topic's name
      * @return the builder
@@ -92,7 +92,7 @@ public final class Topic {
     }
 
     /**
-     * Returns the topic's id: a topic that is deleted and created again has another one.
+     * Returns the topic's id: a topic that is deleted and created again gets a new one.
      *
      * @return the id; {@link Uuid#ZERO_UUID} where the brokers have none (before Kafka 2.8)
      */
@@ -101,7 +101,7 @@ public final class Topic {
     }
 
     /**
-     * Tells whether the topic belongs to Kafka itself, like {@code __consumer_offsets}.
+     * Returns whether the topic belongs to Kafka itself, like {@code __consumer_offsets}.
      *
      * @return {@code true} if it is internal
      */
@@ -117,7 +117,7 @@ public final class Topic {
     /**
      * Returns one partition.
      *
-     * @param index from 0
+     * @param index the partition number, from 0
      * @return the partition
      * @throws IndexOutOfBoundsException if there is no such partition
      */
@@ -133,8 +133,8 @@ public final class Topic {
     }
 
     /**
-     * Returns the length of a partition's replica list, without making an object. During a reassignment the list holds the old
-     * and the new replicas; see {@link #targetReplicationFactor}.
+     * Returns the length of a partition's replica list, without allocating. During a reassignment the list holds the old and the new
+     * replicas; see {@link #targetReplicationFactor}.
      *
      * @param index the partition, from 0
      * @return the number of replicas
@@ -169,7 +169,7 @@ public final class Topic {
     }
 
     /**
-     * Tells whether {@link ClusterState#reassignments()} of the state that holds this topic lists a partition.
+     * Returns whether {@link ClusterState#reassignments()} of the state that holds this topic lists a partition.
      *
      * @param index the partition, from 0
      * @return {@code false} also if that section was not read
@@ -184,7 +184,10 @@ public final class Topic {
         return targets.isEmpty() ? null : targets.get(index);
     }
 
-    /** {@return a gap if the cluster does not report this topic's replicas, as on Azure Event Hubs; replica and ISR counts of 0 then mean unknown} */
+    /**
+     * {@return a gap if the cluster does not report this topic's replicas, as on Azure Event Hubs; replica and ISR counts of 0 then mean
+     * unknown}
+     */
     public Optional<Gap> replicaGap() {
         for (int index = 0; index < partitionCount(); index++) {
             if (replicas.size(index) == 0) {
@@ -195,7 +198,7 @@ public final class Topic {
     }
 
     /**
-     * Returns who holds one replica of a partition, without making an object.
+     * Returns the broker that hosts one replica of a partition, without allocating.
      *
      * @param index the partition, from 0
      * @param position the replica, from 0, which is the preferred leader
@@ -207,7 +210,7 @@ public final class Topic {
     }
 
     /**
-     * Returns who leads a partition, without making an object.
+     * Returns the leader of a partition, without allocating.
      *
      * @param index the partition, from 0
      * @return the node id, or {@link Partition#NO_LEADER}
@@ -218,7 +221,7 @@ public final class Topic {
     }
 
     /**
-     * Returns how many replicas of a partition are in sync, without making an object.
+     * Returns how many replicas of a partition are in sync, without allocating.
      *
      * @param index the partition, from 0
      * @return the size of its ISR
@@ -229,11 +232,11 @@ public final class Topic {
     }
 
     /**
-     * Tells whether a node is in the ISR of a partition, without making an object.
+     * Returns whether a node is in the ISR of a partition, without allocating.
      *
      * @param index the partition, from 0
      * @param nodeId the node
-     * @return {@code true} if it is
+     * @return {@code true} if the node is in the ISR
      * @throws IndexOutOfBoundsException if there is no such partition
      */
     public boolean isInSync(int index, int nodeId) {
@@ -241,9 +244,9 @@ public final class Topic {
     }
 
     /**
-     * Tells whether every partition has the same leader and the same ISR as before, without making an object.
+     * Returns whether every partition has the same leader and the same ISR as before, without allocating.
      *
-     * @param before the topic as it was seen before
+     * @param before an earlier observation of the topic
      * @return {@code true} if leaders, and ISRs in the same order, are equal
      */
     public boolean leadsLike(Topic before) {
@@ -256,9 +259,9 @@ public final class Topic {
     }
 
     /**
-     * Returns the name of one of the partitions.
+     * Returns the {@code TopicPartition} for one of the partitions.
      *
-     * @param index from 0
+     * @param index the partition number, from 0
      * @return topic and number
      */
     public TopicPartition topicPartition(int index) {
@@ -266,12 +269,12 @@ public final class Topic {
     }
 
     /**
-     * Returns the topic as it would be seen after nodes are gone: they leave every ISR, and a partition that they led is
-     * led by another member of its ISR. A partition whose last in-sync replica goes has no leader and keeps its ISR.
-     * Kafka does the same where it keeps no ELR; where it does, that replica moves to the ELR, which is not projected.
+     * Returns the projected state of the topic after the given nodes stop: they leave every ISR, and another ISR member takes over each
+     * partition that they led. A partition that loses its last in-sync replica has no leader and keeps its ISR. This matches Kafka without
+     * ELR; with ELR, that replica moves to the ELR, which is not projected.
      *
-     * @param nodeIds the nodes that go
-     * @return the topic afterwards
+     * @param nodeIds the nodes that stop
+     * @return the projected topic
      */
     public Topic without(Set<Integer> nodeIds) {
         Builder after = new Builder(name).id(id);
@@ -348,7 +351,7 @@ public final class Topic {
         }
 
         /**
-         * Marks the topic as internal. If not set, it is a topic of the users.
+         * Marks the topic as internal. If not set, it is a user topic.
          *
          * @return this builder
          */
@@ -362,7 +365,7 @@ public final class Topic {
          *
          * @param partition its index is the number of partitions added before
          * @return this builder
-         * @throws IllegalArgumentException if the index is another one
+         * @throws IllegalArgumentException if the index is out of sequence
          */
         public Builder partition(Partition partition) {
             if (partition.index() != partitions.size()) {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";
 
-    /** What is known about the listing. */
+    /** The completeness of the listing. */
     public enum Status {
         /** The principal sees every topic. */
         COMPLETE,
@@ -102,7 +102,7 @@ public final class TopicVisibility {
         return acknowledgeable ? new TopicVisibility(Status.ASSUMED_COMPLETE, Set.of(), Optional.empty(), false) : this;
     }
 
-    /** {@return what is known about the listing} */
+    /** {@return the completeness of the listing} */
     public Status status() {
         return status;
     }

@@ -4,8 +4,8 @@ package io.quorate.cluster;
 /**
  * The versions of a request, or the levels of a feature, that a node supports.
  *
- * @param min the lowest
- * @param max the highest
+ * @param min the lowest supported version
+ * @param max the highest supported version
  */
 public record VersionRange(int min, int max) {
     @Override

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A cluster at one moment, as values: {@link io.quorate.cluster.ClusterState} and everything in it. All of it can be
- * built by hand, so that code which decides on it can be tested without a cluster.
+ * Value types for a snapshot of a cluster: {@link io.quorate.cluster.ClusterState} and its parts. All can be constructed directly, so code
+ * that uses them can be tested without a cluster.
  */
 @CheckReturnValue
 @NullMarked
