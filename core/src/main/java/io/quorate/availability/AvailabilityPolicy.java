@@ -4,37 +4,37 @@ package io.quorate.availability;
 import java.util.Set;
 
 /**
- * What must stay available while nodes are down. {@link RestartSafety} gives the same answer for the same state and policy.
+ * The availability required while nodes are down. {@link RestartSafety} gives the same answer for the same state and policy.
  *
- * @param level what must be true of nodes and partitions
- * @param isrMargin in-sync replicas that must stay beyond {@code min.insync.replicas}, 0 or more
- * @param quorumRule what must be true of the controllers
- * @param interruptibleTopics topics whose partitions may be offline, or refuse {@code acks=all}, meanwhile
+ * @param level the requirement for nodes and partitions
+ * @param isrMargin in-sync replicas that must remain above {@code min.insync.replicas}, 0 or more
+ * @param quorumRule the requirement for the metadata quorum
+ * @param interruptibleTopics topics whose partitions may be offline, or refuse {@code acks=all}, while the nodes are down
  */
 public record AvailabilityPolicy(Level level, int isrMargin, QuorumRule quorumRule, Set<String> interruptibleTopics) {
-    /** Every partition stays available to {@code acks=all}, no margin, one voter more than the majority, no exceptions. */
+    /** Every partition keeps accepting {@code acks=all}, with no ISR margin, one voter more than a majority, and no exempt topics. */
     public static final AvailabilityPolicy DEFAULT =
             new AvailabilityPolicy(Level.ALL_PARTITIONS_STAY_HEALTHY, 0, QuorumRule.MAJORITY_AND_ONE_MORE, Set.of());
 
-    /** What must be true of nodes and partitions, from weak to strong. */
+    /** The requirement for nodes and partitions, from weakest to strongest. Each level includes the previous ones. */
     public enum Level {
         /** Every other node is up. */
         READY_FOR_REQUESTS,
-        /** As before, and partitions that are available to {@code acks=all} stay so; all keep a leader. */
+        /** In addition, partitions that accept {@code acks=all} writes continue to do so, and all partitions keep a leader. */
         HEALTHY_PARTITIONS_STAY_HEALTHY,
-        /** As before, and none with a replica on the nodes is under min ISR already: its recovery would be delayed. */
+        /** In addition, no partition with a replica on the nodes is already under min ISR, as its recovery would be delayed. */
         ALL_PARTITIONS_STAY_HEALTHY,
-        /** As before, and every partition of the cluster has its full ISR. */
+        /** In addition, every partition in the cluster has a full ISR. */
         FULLY_REPLICATED
     }
 
-    /** How many voters that are caught up must stay when controllers go. Brokers go only while there is a majority. */
+    /** How many caught-up voters must remain when controllers stop. Brokers may stop only while a majority is caught up. */
     public enum QuorumRule {
-        /** One more than the majority, where there are enough voters for that: not with three. */
+        /** One more than a majority, if the quorum is large enough; with three voters, a majority suffices. */
         MAJORITY_AND_ONE_MORE,
         /** The majority. */
         MAJORITY,
-        /** None. */
+        /** No voter has to remain: the quorum may be lost. */
         MAY_BE_LOST,
         /** There is no quorum: the cluster keeps its metadata in ZooKeeper. */
         ABSENT

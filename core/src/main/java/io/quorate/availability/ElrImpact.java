@@ -16,24 +16,23 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: whether a change of {@code min.insync.replicas} would lose
- * eligible leader replicas now. Where the cluster keeps eligible leader replicas (ELR, KIP-966), the controller forgets
- * them with each such write: a partition that waits for one of them to come back waits forever then, and only an
- * unclean election, which loses records, gives it a leader again. Every writer of Quorate asks here first.
+ * Internal, public only for another package of Quorate: whether changing {@code min.insync.replicas} now would clear eligible leader
+ * replicas (ELR, KIP-966). With ELR enabled, the controller clears them on each such write. A partition that is waiting for one of them to
+ * return then stays offline until an unclean election, which loses records. Quorate checks this before every such write.
  *
- * <p>Kafka 4.3.1, {@code ConfigurationControlManager.createClearElrRecordsAsNeeded}: a write to a topic clears that topic, unless
- * the topic itself has the value already; a write to a broker or to the default of all brokers clears every topic, even if it
- * changes nothing and even where topics have a value of their own. Where {@code eligible.leader.replicas.version} is lowered to 0,
- * the next change of a partition does it. A partition with its full ISR has no ELR, so it has none to lose.
+ * <p>Kafka 4.3.1, {@code ConfigurationControlManager.createClearElrRecordsAsNeeded}: a write to a topic clears that topic, unless the topic
+ * itself has the value already; a write to a broker or to the cluster-wide default clears every topic, even if it changes nothing and even
+ * where topics have a value of their own. Where {@code eligible.leader.replicas.version} is lowered to 0, the next change of a partition
+ * clears its ELR. A partition with its full ISR has no ELR, so it has none to lose.
  *
- * @param partitions those that have no leader, or an ISR that is not full
- * @param gaps what could not be seen; what is not seen may have an ELR
+ * @param partitions the partitions that have no leader, or an ISR that is not full
+ * @param gaps the state that could not be read; unobserved partitions may have an ELR
  */
 public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     /** The feature that switches ELR on, from level 1. */
     public static final String FEATURE = "eligible.leader.replicas.version";
 
-    /** The config whose writing clears it. */
+    /** The config that clears the ELR when it is written. */
     public static final String CONFIG = "min.insync.replicas";
 
     private static final ElrImpact NONE = new ElrImpact(List.of(), List.of());
@@ -45,11 +44,11 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     }
 
     /**
-     * Computes what it costs to set or remove {@code min.insync.replicas} on topics.
+     * Computes the impact of setting or removing {@code min.insync.replicas} on topics.
      *
-     * @param state the cluster as it was just seen; sections needed: topics, features
+     * @param state the observed cluster state; sections needed: topics, features
      * @param topics their names; a topic that was not seen is a gap
-     * @return the cost
+     * @return the impact
      */
     public static ElrImpact ofTopics(ClusterState state, Set<String> topics) {
         if (topics.isEmpty() || !mayHaveElr(state)) {
@@ -67,11 +66,11 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     }
 
     /**
-     * Computes what it costs to set or remove {@code min.insync.replicas} on a broker or on all of them, or to lower {@link
-     * #FEATURE}.
+     * Computes the impact of setting or removing {@code min.insync.replicas} on a broker or on all of them, or of lowering
+     * {@link #FEATURE}.
      *
-     * @param state the cluster as it was just seen, with all its topics; sections needed: topics, features
-     * @return the cost
+     * @param state the observed cluster state, with all its topics; sections needed: topics, features
+     * @return the impact
      */
     public static ElrImpact ofBrokers(ClusterState state) {
         if (!mayHaveElr(state)) {
@@ -85,12 +84,11 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     }
 
     /**
-     * Says what speaks against setting or removing configs now. What writes configs asks right before.
+     * Returns the reason, if any, not to set or remove configs now. Call it immediately before writing them.
      *
-     * @param state the cluster as it was just seen; sections needed: features, and the topic or, for a broker or all of them,
-     *     all topics
-     * @param resource what the configs are of
-     * @param keys which would be written
+     * @param state the observed cluster state; sections needed: features, and the topic or, for a broker or all of them, all topics
+     * @param resource the config resource
+     * @param keys the config keys to be written
      * @return the reason and what to do, as a phrase; empty if there is none, as with every config but {@code
      *     min.insync.replicas}
      */
@@ -102,12 +100,12 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     }
 
     /**
-     * Computes what it costs to set or remove configs.
+     * Computes the impact of setting or removing configs.
      *
      * @param state as for {@link #objection}
-     * @param resource what the configs are of
-     * @param keys which would be written
-     * @return the cost
+     * @param resource the config resource
+     * @param keys the config keys to be written
+     * @return the impact
      */
     public static ElrImpact of(ClusterState state, ConfigResource resource, Set<String> keys) {
         if (!keys.contains(CONFIG)) {
@@ -138,19 +136,15 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     }
 
     /**
-     * Tells whether the write takes nothing away.
+     * Returns whether the write would clear no eligible leader replicas.
      *
-     * @return {@code true} if every partition concerned was seen with a leader and its full ISR, or the cluster keeps no ELR
+     * @return {@code true} if every partition concerned was seen with a leader and its full ISR, or ELR is not enabled
      */
     public boolean isHarmless() {
         return partitions.isEmpty() && gaps.isEmpty();
     }
 
-    /**
-     * Says what speaks against the write.
-     *
-     * @return a phrase for people
-     */
+    /** {@return a human-readable phrase that describes the impact of the write} */
     public String describe() {
         if (isHarmless()) {
             return "no eligible leader replicas would be cleared";

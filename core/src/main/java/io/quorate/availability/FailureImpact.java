@@ -12,18 +12,18 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What happens if certain nodes stop now: which partitions are offline, which refuse {@code acks=all}, and whether the
- * controllers keep a majority.
+ * The impact of stopping a set of nodes now: which partitions go offline, which refuse {@code acks=all}, and whether the controllers keep a
+ * majority.
  *
- * <p>The answer is about the state it was computed from. What that state could not see is in {@link #gaps()}, and then
- * the answer is incomplete: more may be lost than it says.
+ * <p>The result applies to the state that it was computed from. If {@link #gaps()} is not empty, that state was incomplete and the actual
+ * impact may be worse.
  *
- * @param nodes the nodes that go
+ * @param nodes the nodes that stop
  * @param offline the partitions that would have no leader
- * @param underMinIsr the partitions that would have a leader, but fewer in-sync replicas than {@code
- *     min.insync.replicas}; those that are so already are in it if they have a replica on one of the nodes
- * @param quorum what happens to the metadata quorum
- * @param gaps what could not be seen
+ * @param underMinIsr the partitions that would have a leader, but fewer in-sync replicas than {@code min.insync.replicas}; those already
+ *     under min ISR are included if they have a replica on one of the nodes
+ * @param quorum the impact on the metadata quorum
+ * @param gaps the state that could not be read
  */
 public record FailureImpact(
         Set<Integer> nodes,
@@ -43,9 +43,9 @@ public record FailureImpact(
     /**
      * Computes the impact.
      *
-     * @param state the cluster as it was seen
-     * @param nodes the node ids that go, brokers and controllers alike
-     * @return what happens
+     * @param state the observed cluster state
+     * @param nodes the ids of the brokers and controllers that stop
+     * @return the impact
      */
     public static FailureImpact of(ClusterState state, Set<Integer> nodes) {
         List<UnsafeReason> losses = new ArrayList<>();
@@ -77,15 +77,15 @@ public record FailureImpact(
     }
 
     /**
-     * Tells whether readers and {@code acks=all} writers of every partition could continue, and the quorum too.
+     * Returns whether every partition would stay available to consumers and {@code acks=all} producers, and the quorum would survive.
      *
-     * @return {@code true} if nothing is lost and nothing was hidden
+     * @return {@code true} if no availability is lost and there are no gaps
      */
     public boolean isHarmless() {
         return offline.isEmpty() && underMinIsr.isEmpty() && quorum.isKept() && gaps.isEmpty();
     }
 
-    /** {@return the impact as text for people} */
+    /** {@return the impact as human-readable text} */
     public String describe() {
         String unseen = String.join("; ", Repeats.similar(gaps, Gap::subject, Gap::describe));
         return "Without " + Text.named("node", new TreeSet<>(nodes)) + ": " + count(offline, "offline") + ", "

@@ -12,17 +12,17 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What the loss of nodes does to the metadata quorum.
+ * The impact of losing nodes on the metadata quorum.
  *
- * @param outcome whether it can still decide
- * @param left the voters that are caught up and stay, by node id
- * @param voters how many voters there are
- * @param majority how many of them must agree
+ * @param outcome whether the quorum keeps a majority
+ * @param left the node ids of the remaining caught-up voters
+ * @param voters the number of voters
+ * @param majority the number of voters that form a majority
  */
 public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int majority) {
     /**
-     * How far behind the leader a node may be and still count. {@code controller.quorum.fetch.timeout.ms} is 2 s by
-     * default; a reading through {@code Admin} is itself up to a poll old, so less than 5 s would be noise.
+     * How far behind the leader a node may be and still count as caught up. {@code controller.quorum.fetch.timeout.ms} is 2 s by default;
+     * state read through {@code Admin} is itself up to a poll old, so less than 5 s would be noise.
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 
@@ -30,13 +30,13 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
             "Wait until every other controller is caught up (quorate.observe().quorum()), or add controllers. "
                     + LostBroker.REPLACE_VOTER + " A controller with a new disk must be removed and added, too.";
 
-    /** Whether the controllers can still decide. */
+    /** Whether the quorum keeps a majority. */
     public enum Outcome {
-        /** None of the nodes votes. */
+        /** None of the nodes is a voter. */
         UNTOUCHED,
-        /** Enough voters that are caught up stay. */
+        /** Enough caught-up voters remain. */
         KEPT,
-        /** Too few voters stay: no leader changes, no topics, no ISR changes until they are back. */
+        /** Too few voters remain: leader elections, topic creation and ISR changes stop until they return. */
         LOST,
         /** The quorum could not be read, or it has no leader. */
         UNKNOWN
@@ -64,7 +64,7 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
     }
 
     /**
-     * Tells whether the quorum is known to continue.
+     * Returns whether the quorum is known to keep a majority.
      *
      * @return {@code true} if it is untouched or kept
      */
@@ -79,11 +79,7 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
                         + ", and a majority is " + majority;
     }
 
-    /**
-     * Returns the impact as words for people.
-     *
-     * @return for example {@code quorum kept (2 of 3 voters, 2 needed)}
-     */
+    /** {@return human-readable text, for example {@code quorum kept (2 of 3 voters remain caught up, 2 needed)}} */
     public String describe() {
         return outcome == Outcome.UNKNOWN
                 ? "quorum unknown (it could not be read, or it has no leader)"

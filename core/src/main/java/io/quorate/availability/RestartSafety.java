@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whether nodes can be stopped now. Operators, restart tools and every step of a rolling upgrade use this same
- * check. A stop is safe if every partition keeps a leader and its {@code min.insync.replicas}, more than a bare majority of
- * controllers stays caught up, no other node is down, no other tool has claimed a node, and all of this was actually observed. If a set of running nodes is
- * safe to stop, so is every subset.
+ * Decides whether nodes can be stopped now. Operators, restart tools and every step of a rolling upgrade use this same check. A stop is
+ * safe if every partition keeps a leader and its {@code min.insync.replicas}, more than a bare majority of controllers stays caught up, no
+ * other node is down, no other tool has claimed a node, and all of this was actually observed. If a set of running nodes is safe to stop,
+ * so is every subset.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));

@@ -13,19 +13,15 @@ import org.apache.kafka.common.TopicPartition;
 /** A reason why nodes may not be stopped now. */
 public sealed interface UnsafeReason extends Finding {
     /**
-     * A reason in words.
+     * The human-readable parts of a reason.
      *
-     * @param subject what it is about: a partition like {@code orders-7}, a node like {@code node 3}, or what was not seen
-     * @param saw what would happen or is not known, with values; follows the subject
-     * @param remedy what to do about it, a sentence
+     * @param subject a partition such as {@code orders-7}, a node such as {@code node 3}, or the state that could not be read
+     * @param saw the consequence or the missing information, with values; it continues the sentence that the subject starts
+     * @param remedy the remedy, as a sentence
      */
     record Explanation(String subject, String saw, String remedy) {}
 
-    /**
-     * Returns the reason in words.
-     *
-     * @return the parts of its text
-     */
+    /** {@return the human-readable parts of this reason} */
     Explanation explain();
 
     /** {@return {@code ERROR}, because every reason makes the verdict unsafe} */
@@ -40,12 +36,12 @@ public sealed interface UnsafeReason extends Finding {
         return describe();
     }
 
-    /** {@return what would happen, or what is not known; a sentence with values} */
+    /** {@return a sentence that states the consequence or the missing information, with values} */
     default String describe() {
         return explain().subject() + " " + explain().saw();
     }
 
-    /** {@return what to do about it; a sentence} */
+    /** {@return the remedy, as a sentence} */
     @Override
     default String remedy() {
         return explain().remedy();
@@ -54,8 +50,8 @@ public sealed interface UnsafeReason extends Finding {
     /**
      * A partition would have no leader.
      *
-     * @param partition which
-     * @param isr its in-sync replicas now
+     * @param partition the partition
+     * @param isr its current ISR
      */
     record PartitionOffline(TopicPartition partition, List<Integer> isr) implements UnsafeReason {
         @Override
@@ -70,8 +66,8 @@ public sealed interface UnsafeReason extends Finding {
     /**
      * A partition would refuse {@code acks=all}, or does already.
      *
-     * @param partition which
-     * @param isr its in-sync replicas now
+     * @param partition the partition
+     * @param isr its current ISR
      * @param minIsr the effective {@code min.insync.replicas}
      */
     record UnderMinIsr(TopicPartition partition, List<Integer> isr, int minIsr) implements UnsafeReason {
@@ -86,11 +82,11 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * A partition has, or would keep, fewer in-sync replicas than the policy wants beyond {@code min.insync.replicas}.
+     * A partition has, or would keep, fewer in-sync replicas than the policy requires above {@code min.insync.replicas}.
      *
-     * @param partition which
-     * @param isr its in-sync replicas now
-     * @param wanted how many must be in sync and stay
+     * @param partition the partition
+     * @param isr its current ISR
+     * @param wanted the number of replicas that must remain in sync
      */
     record TooFewInSync(TopicPartition partition, List<Integer> isr, int wanted) implements UnsafeReason {
         @Override
@@ -105,9 +101,9 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * The controllers could not decide any more, or nobody knows whether they could.
+     * The metadata quorum would lose its majority, or its state is unknown.
      *
-     * @param impact what happens to the quorum
+     * @param impact the impact on the quorum
      */
     record QuorumNotKept(QuorumImpact impact) implements UnsafeReason {
         @Override
@@ -117,9 +113,9 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * The controllers would have a bare majority, although they could have more.
+     * The quorum would be left with a bare majority, although it is large enough to keep a spare voter.
      *
-     * @param impact what happens to the quorum
+     * @param impact the impact on the quorum
      */
     record NoVoterToSpare(QuorumImpact impact) implements UnsafeReason {
         @Override
@@ -132,9 +128,9 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * The active controller would go while another voter is down.
+     * The active controller would stop while another voter is down.
      *
-     * @param nodeId its id
+     * @param nodeId the node id
      */
     record ActiveController(int nodeId) implements UnsafeReason {
         @Override
@@ -162,11 +158,11 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * Another node is taken for alive and does not follow the metadata log any more. It may have died a moment ago, so its
-     * place in the ISRs is not counted.
+     * Another node is unfenced but has stopped keeping up with the metadata log. It may have just crashed, so it is not counted as an ISR
+     * member.
      *
      * @param nodeId the other node
-     * @param behind for how long it has not had everything
+     * @param behind how long it has not been caught up
      */
     record SilentNode(int nodeId, Duration behind) implements UnsafeReason {
         @Override
@@ -180,9 +176,9 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * A node is not part of the cluster as far as it was seen.
+     * A node is neither a registered broker nor a quorum member in the observed state.
      *
-     * @param nodeId its id
+     * @param nodeId the node id
      */
     record UnknownNode(int nodeId) implements UnsafeReason {
         @Override
@@ -195,9 +191,9 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * Something that decides could not be seen.
+     * State that the check depends on could not be read.
      *
-     * @param gap what and why
+     * @param gap the missing state and the cause
      */
     record NotObserved(Gap gap) implements UnsafeReason {
         @Override

@@ -7,27 +7,23 @@ import java.util.List;
 /** Whether nodes may be stopped now, and if not, why. */
 public sealed interface Verdict {
     /**
-     * Tells whether they may.
+     * Returns whether the nodes can be stopped safely.
      *
-     * @return {@code true} only if everything that matters was seen and none of it speaks against it
+     * @return {@code true} only if all relevant state was observed and every check passed
      */
     boolean isSafe();
 
-    /**
-     * Returns what speaks against it.
-     *
-     * @return every reason, not only the first; empty if it is safe
-     */
+    /** {@return all reasons why stopping the nodes is unsafe; empty if it is safe} */
     List<UnsafeReason> reasons();
 
     /**
-     * Returns the verdict as text for people.
+     * Returns the verdict as human-readable text.
      *
-     * @return a line, or a line for each reason with its remedy; among many reasons, one for each kind
+     * @return a line, or a line for each reason with its remedy; if there are many reasons, one for each kind
      */
     String describe();
 
-    /** They may go. */
+    /** The nodes can be stopped safely. */
     record Safe() implements Verdict {
         @Override
         public boolean isSafe() {
@@ -46,9 +42,9 @@ public sealed interface Verdict {
     }
 
     /**
-     * They must stay.
+     * The nodes cannot be stopped safely.
      *
-     * @param reasons what speaks against it; at least one
+     * @param reasons the reasons; at least one
      */
     record Unsafe(List<UnsafeReason> reasons) implements Verdict {
         /** Copies the reasons. */

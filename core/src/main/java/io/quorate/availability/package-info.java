@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Tells what happens when nodes stop, and whether they may be stopped now.
- */
+/** Determines the impact of stopping nodes, and whether they can be stopped safely now. */
 @NullMarked
 package io.quorate.availability;
 
