@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * System.out.println(topology.failureTolerance().table()); // what it survives
  * }</pre>
  *
- * <p>{@link ClusterTopologyBuilder#build()} enforces consistency: node ids are unique, listeners do not collide, and
- * properties exist in the release. {@link #check()} and {@link #failureTolerance()} report the risks of a valid topology.
- * A topology describes a new cluster; {@link #changeFrom} turns it into a change of one that has run. Immutable and thread-safe.
+ * <p>{@link ClusterTopologyBuilder#build()} enforces consistency: node ids are unique, listeners do not collide, and properties exist in
+ * the release. {@link #check()} and {@link #failureTolerance()} report the risks of a valid topology. A topology describes a new cluster;
+ * {@link #changeFrom} turns it into a change of an existing one. Immutable and thread-safe.
  */
 public final class ClusterTopology {
     private final String name;
@@ -325,14 +325,14 @@ public final class ClusterTopology {
      * String file = ServerProperties.file(growth.topology(), 2);
      * }</pre>
      *
-     * <p>Added controllers join the existing quorum, and never found one. Every remaining node keeps its id, roles, rack,
-     * addresses, log dirs and pod. A rack that {@link ClusterTopologyBuilder#spreadOver} chose gives way to the one that the node
-     * has, and added nodes go to the racks with the fewest nodes of their kind.
+     * <p>Added controllers join the existing quorum, and never bootstrap a new one. Every remaining node keeps its id, roles, rack,
+     * addresses, log dirs and pod. A rack that {@link ClusterTopologyBuilder#spreadOver} chose is replaced by the node's current rack, and
+     * added nodes go to the racks with the fewest nodes of their kind.
      *
      * @param predecessor the cluster as it is now: {@code quorate.topology()}. A declared topology, or the {@link
      *     TopologyChange#topology()} of the last change, is accepted, but lacks whatever has changed in the cluster since
      * @return the change; it has no steps if the cluster already matches
-     * @throws IllegalArgumentException if the change cannot be made safely; the message lists every reason, with the way that works
+     * @throws IllegalArgumentException if the change cannot be made safely; the message lists every reason, with its remedy
      */
     public TopologyChange changeFrom(ClusterTopology predecessor) {
         return TopologyChange.between(
@@ -340,7 +340,7 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns whether the files of this topology found a cluster. They must not be used to change a cluster that has run.
+     * Returns whether the files of this topology bootstrap a new cluster. Such files must not be used to change an existing cluster.
      *
      * @return {@code false} for {@link TopologyChange#topology()} and its copies
      */
@@ -349,7 +349,7 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal, public only for another package of Quorate: guards files that name the founders of a quorum.
+     * Internal, public only for another package of Quorate: guards files that name the initial voters of a quorum.
      *
      * @throws IllegalArgumentException if this topology was read from a running cluster, and has gained controllers
      */
@@ -372,7 +372,7 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns a copy with additional brokers. For a cluster that has run, call {@link #changeFrom} on the copy.
+     * Returns a copy with additional brokers. For an existing cluster, call {@link #changeFrom} on the copy.
      *
      * @param added the nodes to add
      * @return the new topology
@@ -384,7 +384,7 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns a copy without a broker. For a cluster that has run, call {@link #changeFrom} on the copy.
+     * Returns a copy without a broker. For an existing cluster, call {@link #changeFrom} on the copy.
      *
      * @param nodeId the id of the broker
      * @return the new topology

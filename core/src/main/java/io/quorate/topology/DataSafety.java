@@ -3,14 +3,14 @@ package io.quorate.topology;
 
 /** Whether acknowledged records survive when nodes are lost together with their disks. */
 public enum DataSafety {
-    /** A replica that has them is left, even if the ISR had shrunk to {@code min.insync.replicas} before. */
+    /** A replica with the records survives, even if the ISR had shrunk to {@code min.insync.replicas} before the failure. */
     SAFE,
-    /** A replica that has them is left if every ISR was full before; else maybe not. */
+    /** A replica with the records is guaranteed to survive only if every ISR was full before the failure. */
     SAFE_IF_ISR_WAS_FULL,
-    /** No replica is left of some partitions: their records are back only if the lost disks are. */
+    /** Some partitions lose all replicas: their records can be recovered only from the lost disks. */
     ON_LOST_NODES;
 
-    /** {@return the answer in words} */
+    /** {@return a human-readable answer to whether the data is safe} */
     public String describe() {
         return switch (this) {
             case SAFE -> "yes";

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How many replicas topics have if they do not say so themselves, Kafka's internal topics included.
+ * The default replication and durability settings of topics, including Kafka's internal topics.
  *
  * @param replicationFactor {@code default.replication.factor}
  * @param minInSyncReplicas {@code min.insync.replicas}
- * @param internalReplicationFactor of the topics of offsets, transactions and share groups
- * @param internalMinIsr of the topics of transactions and share groups
+ * @param internalReplicationFactor the replication factor of the offsets, transaction state and share group state topics
+ * @param internalMinIsr the min ISR of the transaction state and share group state topics
  * @param uncleanElection {@code unclean.leader.election.enable}
  * @param topicCreation {@code auto.create.topics.enable}
- * @param retention {@code log.retention.ms}; empty for Kafka's own seven days
+ * @param retention {@code log.retention.ms}; empty for Kafka's default of seven days
  */
 public record Durability(
         int replicationFactor,
@@ -26,23 +26,23 @@ public record Durability(
         UncleanElection uncleanElection,
         TopicCreation topicCreation,
         Optional<Duration> retention) {
-    /** Whether a replica that is not in sync may lead, which loses what it has not got. */
+    /** Whether an out-of-sync replica may become leader, which loses the records that it has not replicated. */
     public enum UncleanElection {
-        /** Never. */
+        /** Unclean leader election is disabled. */
         REFUSED,
-        /** Rather lose records than be offline. */
+        /** Unclean leader election is enabled: availability is preferred over durability. */
         ALLOWED
     }
 
     /** Whether brokers create a topic when a client asks for one that does not exist. */
     public enum TopicCreation {
-        /** Topics are made by who owns them. */
+        /** Topics must be created explicitly. */
         EXPLICIT,
-        /** A typing mistake makes a topic. */
+        /** Topics are created on first use, even if the name is mistyped. */
         AUTOMATIC
     }
 
-    /** Checks the numbers. */
+    /** Validates the values. */
     public Durability {
         atLeastOne("default.replication.factor", replicationFactor);
         atLeastOne("min.insync.replicas", minInSyncReplicas);
@@ -51,7 +51,7 @@ public record Durability(
     }
 
     /**
-     * Returns what suits most: internal topics as safe as the others, no unclean election, no automatic topics.
+     * Returns typical settings: internal topics replicated like other topics, no unclean leader election, no automatic topic creation.
      *
      * @param replicationFactor how many replicas a partition has
      * @param minInSyncReplicas how many must have a record before it is acknowledged
@@ -69,10 +69,10 @@ public record Durability(
     }
 
     /**
-     * Returns the same with another retention.
+     * Returns a copy with the given retention.
      *
      * @param duration how long records are kept
-     * @return the defaults
+     * @return the copy
      */
     public Durability withRetention(Duration duration) {
         return new Durability(
@@ -86,7 +86,7 @@ public record Durability(
     }
 
     /**
-     * Returns a copy with another way to create topics.
+     * Returns a copy with the given topic creation mode.
      *
      * @param creation whether a client's first use of a topic creates it
      * @return the copy
@@ -103,10 +103,10 @@ public record Durability(
     }
 
     /**
-     * Returns it as brokers are told.
+     * Returns these settings as broker configs.
      *
-     * @param release what they run: share groups came with 4.0
-     * @return broker configs by key, in the order in which people read them
+     * @param release the brokers' Kafka release; share group configs are included from 4.0
+     * @return the configs by key, ordered for readability
      */
     public Map<String, String> brokerConfigs(Release release) {
         Map<String, String> all = new LinkedHashMap<>();

@@ -8,9 +8,9 @@ public sealed interface DurabilityFinding extends TopologyFinding {
     /**
      * Writes do not survive the loss of a rack.
      *
-     * @param racks how many racks
-     * @param replicationFactor replicas of a partition
-     * @param minInSyncReplicas how many must be in sync
+     * @param racks the number of racks
+     * @param replicationFactor the replication factor
+     * @param minInSyncReplicas the value of {@code min.insync.replicas}
      */
     record WritesLostWithRack(int racks, int replicationFactor, int minInSyncReplicas) implements DurabilityFinding {
         @Override
@@ -34,8 +34,8 @@ public sealed interface DurabilityFinding extends TopologyFinding {
     /**
      * A rack has more than one replica of a partition.
      *
-     * @param replicationFactor replicas of a partition
-     * @param racks how many racks
+     * @param replicationFactor the replication factor
+     * @param racks the number of racks
      */
     record ReplicationFactorAboveRacks(int replicationFactor, int racks) implements DurabilityFinding {
         @Override
@@ -58,9 +58,9 @@ public sealed interface DurabilityFinding extends TopologyFinding {
     /**
      * There are fewer brokers than replicas.
      *
-     * @param key which config
+     * @param key the config key
      * @param replicationFactor its value
-     * @param brokers how many brokers there are
+     * @param brokers the number of brokers
      */
     record ReplicationFactorAboveBrokers(String key, int replicationFactor, int brokers) implements DurabilityFinding {
         @Override
@@ -81,11 +81,11 @@ public sealed interface DurabilityFinding extends TopologyFinding {
     }
 
     /**
-     * Every replica must be in sync.
+     * The min ISR is not below the replication factor, so writes need every replica to be in sync.
      *
-     * @param key which config
+     * @param key the config key
      * @param minInSyncReplicas its value
-     * @param replicationFactor replicas of a partition
+     * @param replicationFactor the replication factor
      */
     record MinIsrNotBelowReplicationFactor(String key, int minInSyncReplicas, int replicationFactor)
             implements DurabilityFinding {
@@ -107,9 +107,9 @@ public sealed interface DurabilityFinding extends TopologyFinding {
     }
 
     /**
-     * One replica is enough to acknowledge.
+     * The min ISR is 1, so a record can be acknowledged while only one replica has it.
      *
-     * @param key which config
+     * @param key the config key
      */
     record MinIsrOfOne(String key) implements DurabilityFinding {
         @Override
@@ -132,7 +132,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
     /**
      * Topics have fewer than three replicas.
      *
-     * @param key which config
+     * @param key the config key
      * @param replicationFactor its value
      */
     record TooFewReplicas(String key, int replicationFactor) implements DurabilityFinding {
@@ -154,9 +154,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
     }
 
-    /**
-     * Acknowledged records may be lost by an election.
-     */
+    /** Unclean leader election is enabled, which can lose acknowledged records. */
     record UncleanElectionAllowed() implements DurabilityFinding {
         @Override
         public Severity severity() {
@@ -175,9 +173,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
     }
 
-    /**
-     * Topics appear by mistake.
-     */
+    /** Automatic topic creation is enabled, so a mistyped name creates a topic. */
     record AutomaticTopics() implements DurabilityFinding {
         @Override
         public Severity severity() {

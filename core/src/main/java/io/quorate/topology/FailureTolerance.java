@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which failures a cluster survives. Answers hold for the worst partition and the worst choice of nodes: a topic with
- * enough partitions has one with its replicas just there. Replicas are spread over racks as Kafka does it, as evenly as
- * the racks have room; topics have the topology's own defaults.
+ * The failures that a cluster tolerates. Results are for the worst-case partition and choice of nodes, because a topic with enough
+ * partitions has one with replicas on exactly those nodes. Replicas are assumed to be spread over racks as Kafka spreads them, as evenly as
+ * rack sizes allow, and topics to use the topology's defaults.
  *
  * <ol>
  *   <li>Writes with {@code acks=all} continue while each partition keeps {@code min.insync.replicas} of its replicas, and, once
@@ -49,9 +49,9 @@ public final class FailureTolerance {
     }
 
     /**
-     * Says what is left after the worst loss of that size.
+     * Returns the worst-case outcome of a failure of the given size.
      *
-     * @param losses how much is lost
+     * @param losses the number of brokers, controllers and racks that fail
      * @return the outcome
      */
     public Outcome after(Losses losses) {
@@ -67,7 +67,7 @@ public final class FailureTolerance {
     }
 
     /**
-     * Says what is left after the loss of certain nodes.
+     * Returns the outcome of losing the given nodes.
      *
      * @param nodeIds the nodes
      * @return the outcome, for the worst partition
@@ -126,7 +126,7 @@ public final class FailureTolerance {
     }
 
     /**
-     * Returns the rows that a runbook has: 1 to 3 brokers, 1 and 2 controllers where they are nodes of their own, one rack.
+     * Returns the outcomes of standard runbook scenarios: the loss of 1 to 3 brokers, of 1 and 2 dedicated controllers, and of one rack.
      *
      * @return outcomes by loss, in that order
      */

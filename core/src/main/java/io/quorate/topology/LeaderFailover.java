@@ -5,19 +5,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How soon the partitions of a dead broker get new leaders. A broker is taken for dead when the controller has not heard of it for
- * {@code broker.session.timeout.ms}, so the shorter that is, the sooner a broker that only hangs for a moment loses its leaders, too.
+ * How quickly the partitions of a failed broker get new leaders. The controller fences a broker after {@code broker.session.timeout.ms}
+ * without a heartbeat, so with a shorter timeout, a broker that only pauses briefly also loses its leaderships sooner.
  */
 public enum LeaderFailover {
-    /** Kafka's own time-outs: after about 9 s, and about 11 s if the broker was the active controller as well. */
+    /** Kafka's default timeouts: new leaders after about 9 s, and about 11 s if the broker was the active controller as well. */
     USUAL,
     /**
-     * New leaders after about 2 s, and 3 to 4 s if the broker was the active controller as well. A broker that hangs for about 2 s or more, such as in a long garbage
-     * collection or while its virtual machine is moved, is fenced: it loses its leaders and catches up afterwards.
+     * New leaders after about 2 s, and 3 to 4 s if the broker was the active controller as well. A broker that hangs for about 2 s or more,
+     * such as in a long garbage collection or while its virtual machine is moved, is fenced: it loses its leaderships and catches up
+     * afterwards.
      */
     FAST;
 
-    /** {@return the properties of every node that make it so; a map of its own} */
+    /** {@return a new map with the properties to set on every node for this failover speed} */
     public Map<String, String> configs() {
         return switch (this) {
             case USUAL -> new TreeMap<>();

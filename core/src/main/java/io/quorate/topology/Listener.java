@@ -5,28 +5,28 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * A listener that nodes have, the same on all of them but for the address (and, if a node says so, the port).
+ * A listener definition that nodes share. Only the host differs between nodes, and the port if a node overrides it.
  *
- * @param name its name, in capitals
- * @param port where it listens, unless a node says otherwise
- * @param protocol how it is secured
- * @param use who connects to it
- * @param network the network that its clients come from; nodes may be known under another host in each
+ * @param name the listener name, in upper case
+ * @param port the port, unless a node overrides it
+ * @param protocol the security protocol
+ * @param use the kind of traffic that it serves
+ * @param network the network that its clients connect from; a node can advertise a different host in each network
  */
 public record Listener(String name, int port, SecurityProtocol protocol, Use use, String network) {
-    /** The network of listeners that name none. */
+    /** The name of the default network. */
     public static final String INTERNAL = "internal";
 
     private static final Pattern NAME = Pattern.compile("[A-Z][A-Z0-9_-]{0,30}");
     private static final int LAST_PORT = 65_535;
 
-    /** Who connects. */
+    /** The kind of traffic that a listener serves. */
     public enum Use {
-        /** Clients; also other brokers, unless there is a listener for them. */
+        /** Client traffic, and inter-broker traffic if there is no replication listener. */
         CLIENTS,
-        /** Other brokers: {@code inter.broker.listener.name}. */
+        /** Inter-broker traffic: {@code inter.broker.listener.name}. */
         REPLICATION,
-        /** Controllers, and brokers that talk to them: {@code controller.listener.names}. */
+        /** Traffic to controllers, from brokers and other controllers: {@code controller.listener.names}. */
         CONTROLLER
     }
 
@@ -48,7 +48,7 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
      *
      * @param name its name
      * @param port its port
-     * @param protocol how it is secured
+     * @param protocol the security protocol
      * @return the listener, in the internal network
      */
     public static Listener clients(String name, int port, SecurityProtocol protocol) {
@@ -56,11 +56,11 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
     }
 
     /**
-     * Returns a listener for other brokers only.
+     * Returns a dedicated inter-broker listener.
      *
      * @param name its name
      * @param port its port
-     * @param protocol how it is secured
+     * @param protocol the security protocol
      * @return the listener, in the internal network
      */
     public static Listener replication(String name, int port, SecurityProtocol protocol) {
@@ -68,11 +68,11 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
     }
 
     /**
-     * Returns a listener of controllers.
+     * Returns a controller listener.
      *
      * @param name its name
      * @param port its port
-     * @param protocol how it is secured
+     * @param protocol the security protocol
      * @return the listener, in the internal network
      */
     public static Listener controller(String name, int port, SecurityProtocol protocol) {
@@ -80,7 +80,7 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
     }
 
     /**
-     * Returns this listener for the clients of another network.
+     * Returns a copy of this listener for clients in another network.
      *
      * @param name the network's name, such as {@code external}
      * @return the listener
@@ -89,20 +89,12 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
         return new Listener(this.name, port, protocol, use, name);
     }
 
-    /**
-     * Tells whether who connects must log in by SASL.
-     *
-     * @return whether the protocol is SASL_PLAINTEXT or SASL_SSL
-     */
+    /** {@return whether connections must authenticate with SASL: the protocol is SASL_PLAINTEXT or SASL_SSL} */
     public boolean usesSasl() {
         return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
     }
 
-    /**
-     * Tells whether what is sent is encrypted.
-     *
-     * @return whether the protocol is SSL or SASL_SSL
-     */
+    /** {@return whether connections are encrypted with TLS: the protocol is SSL or SASL_SSL} */
     public boolean usesTls() {
         return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
     }

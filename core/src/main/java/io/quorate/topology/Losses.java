@@ -8,12 +8,12 @@ import java.util.List;
 /**
  * How many brokers, controllers and racks are lost at once.
  *
- * @param brokers brokers, with their controller role if they have one
- * @param controllers controllers, with their broker role if they have one
- * @param racks whole racks
+ * @param brokers the number of brokers lost; a combined node also loses its controller role
+ * @param controllers the number of controllers lost; a combined node also loses its broker role
+ * @param racks the number of entire racks lost
  */
 public record Losses(int brokers, int controllers, int racks) {
-    /** Checks the numbers. */
+    /** Validates the values. */
     public Losses {
         if (brokers < 0 || controllers < 0 || racks < 0) {
             throw new IllegalArgumentException("Losses must not be negative, found brokers=" + brokers
@@ -24,7 +24,7 @@ public record Losses(int brokers, int controllers, int racks) {
     /**
      * Returns the loss of brokers.
      *
-     * @param count how many
+     * @param count the number of brokers
      * @return the loss
      */
     public static Losses brokers(int count) {
@@ -34,7 +34,7 @@ public record Losses(int brokers, int controllers, int racks) {
     /**
      * Returns the loss of controllers.
      *
-     * @param count how many
+     * @param count the number of controllers
      * @return the loss
      */
     public static Losses controllers(int count) {
@@ -44,27 +44,19 @@ public record Losses(int brokers, int controllers, int racks) {
     /**
      * Returns the loss of racks.
      *
-     * @param count how many
+     * @param count the number of racks
      * @return the loss
      */
     public static Losses racks(int count) {
         return new Losses(0, 0, count);
     }
 
-    /**
-     * Returns the same loss after a broker was down already.
-     *
-     * @return one broker more
-     */
+    /** {@return these losses plus one broker that was already down} */
     public Losses withOneBrokerDown() {
         return new Losses(brokers + 1, controllers, racks);
     }
 
-    /**
-     * Returns the loss in words.
-     *
-     * @return for example {@code 1 broker}
-     */
+    /** {@return human-readable text, for example {@code 1 broker}} */
     public String describe() {
         List<String> parts = new ArrayList<>();
         add(parts, brokers, "broker");

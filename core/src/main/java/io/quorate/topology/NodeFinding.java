@@ -17,7 +17,7 @@ public sealed interface NodeFinding extends TopologyFinding
      * @param nodeIds the brokers without a rack
      */
     record RackMissing(List<Integer> nodeIds) implements NodeFinding {
-        /** Copies. */
+        /** Copies the list. */
         public RackMissing {
             nodeIds = List.copyOf(nodeIds);
         }
@@ -40,12 +40,12 @@ public sealed interface NodeFinding extends TopologyFinding
     }
 
     /**
-     * Disks do not outlive their nodes.
+     * Nodes use ephemeral storage, which is lost when they are moved or recreated.
      *
      * @param nodeIds the nodes
      */
     record EphemeralStorage(List<Integer> nodeIds) implements NodeFinding {
-        /** Copies. */
+        /** Copies the list. */
         public EphemeralStorage {
             nodeIds = List.copyOf(nodeIds);
         }
@@ -68,7 +68,7 @@ public sealed interface NodeFinding extends TopologyFinding
     }
 
     /**
-     * A listener for others is not encrypted.
+     * A listener outside the internal network is not encrypted.
      *
      * @param listener its name
      * @param network the network
@@ -91,13 +91,13 @@ public sealed interface NodeFinding extends TopologyFinding
     }
 
     /**
-     * Clients of a network reach some brokers only.
+     * Clients in a network can reach only some of the brokers.
      *
      * @param network the network
      * @param nodeIds the brokers without a host there
      */
     record UnreachableBrokers(String network, List<Integer> nodeIds) implements NodeFinding {
-        /** Copies. */
+        /** Copies the list. */
         public UnreachableBrokers {
             nodeIds = List.copyOf(nodeIds);
         }

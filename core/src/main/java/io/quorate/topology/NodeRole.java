@@ -3,9 +3,9 @@ package io.quorate.topology;
 
 import java.util.Locale;
 
-/** What a node does, as in {@code process.roles}. */
+/** The role of a node, as in {@code process.roles}. */
 public enum NodeRole {
-    /** Keeps records and serves clients. */
+    /** Stores records and serves clients. */
     BROKER,
     /** Votes in the metadata quorum. */
     CONTROLLER;

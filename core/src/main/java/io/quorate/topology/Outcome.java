@@ -2,19 +2,19 @@
 package io.quorate.topology;
 
 /**
- * What still works after a loss.
+ * The availability and durability of a cluster after a failure.
  *
  * @param writes whether producers with {@code acks=all} can write to every partition
- * @param data whether acknowledged records are safe although the lost disks never come back
- * @param quorumKept whether a majority of the controllers is left: without it no leader changes, nothing is created, and
- *     no broker starts
+ * @param data whether acknowledged records are safe even if the lost disks are never recovered
+ * @param quorumKept whether a majority of the controllers is left: without it no leader is elected, nothing is created, and no broker
+ *     starts
  */
 public record Outcome(Writes writes, DataSafety data, boolean quorumKept) {
     /** Whether producers can write. */
     public enum Writes {
-        /** To every partition. */
+        /** Every partition accepts writes. */
         ACCEPTED,
-        /** Not to partitions that had too many replicas, or their leader without a quorum, on what is lost. */
+        /** Some partitions reject writes: they lost too many replicas, or lost their leader while there is no quorum. */
         REFUSED
     }
 

@@ -9,7 +9,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
     /**
      * There are fewer than three controllers.
      *
-     * @param count how many there are
+     * @param count the number of controllers
      */
     record TooFewControllers(int count) implements QuorumFinding {
         @Override
@@ -31,9 +31,9 @@ public sealed interface QuorumFinding extends TopologyFinding {
     }
 
     /**
-     * One controller is of no use.
+     * The number of controllers is even, so one of them adds no fault tolerance.
      *
-     * @param count how many there are
+     * @param count the number of controllers
      */
     record EvenControllers(int count) implements QuorumFinding {
         @Override
@@ -54,12 +54,12 @@ public sealed interface QuorumFinding extends TopologyFinding {
     }
 
     /**
-     * Brokers are controllers too.
+     * Some nodes run in combined mode, as both broker and controller.
      *
      * @param nodeIds the nodes with both roles
      */
     record CombinedNodes(List<Integer> nodeIds) implements QuorumFinding {
-        /** Copies. */
+        /** Copies the list. */
         public CombinedNodes {
             nodeIds = List.copyOf(nodeIds);
         }
@@ -83,12 +83,12 @@ public sealed interface QuorumFinding extends TopologyFinding {
     }
 
     /**
-     * There are two racks.
+     * There are only two racks, so one holds at least half of the controllers and the quorum does not survive its loss.
      *
      * @param racks the racks
      */
     record TwoRacks(List<String> racks) implements QuorumFinding {
-        /** Copies. */
+        /** Copies the list. */
         public TwoRacks {
             racks = List.copyOf(racks);
         }
@@ -114,8 +114,8 @@ public sealed interface QuorumFinding extends TopologyFinding {
      * A rack has too many of the controllers.
      *
      * @param rack the rack
-     * @param count how many controllers it has
-     * @param of how many there are
+     * @param count the number of controllers
+     * @param of the total number of controllers
      */
     record ControllersInOneRack(String rack, int count, int of) implements QuorumFinding {
         @Override

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 /**
  * The Kafka release that a topology is declared for.
  *
- * @param major the first number
- * @param minor the second number
- * @param patch the third number
+ * @param major the major version
+ * @param minor the minor version
+ * @param patch the patch version
  */
 public record Release(int major, int minor, int patch) implements Comparable<Release> {
     private static final Pattern FORM = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})(?:\\.(\\d{1,4}))?");
@@ -19,11 +19,11 @@ public record Release(int major, int minor, int patch) implements Comparable<Rel
             .thenComparingInt(Release::patch);
 
     /**
-     * Reads a release number.
+     * Parses a release number.
      *
      * @param text such as {@code 4.3.1} or {@code 4.3}
      * @return the release
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is not a release number
      */
     public static Release of(String text) {
         Matcher matcher = FORM.matcher(text);
@@ -39,11 +39,11 @@ public record Release(int major, int minor, int patch) implements Comparable<Rel
     }
 
     /**
-     * Tells whether this is the given release line or a later one.
+     * Returns whether this is the given release line or a later one.
      *
-     * @param otherMajor the first number of the line
-     * @param otherMinor the second number of the line
-     * @return whether it is
+     * @param otherMajor the major version
+     * @param otherMinor the minor version
+     * @return {@code true} if this release is at least that version
      */
     public boolean isAtLeast(int otherMajor, int otherMinor) {
         return major > otherMajor || (major == otherMajor && minor >= otherMinor);

@@ -5,6 +5,6 @@ package io.quorate.topology;
 public enum Storage {
     /** A disk or a volume that outlives the process, the container and the pod. */
     PERSISTENT,
-    /** Gone with the container or the pod. */
+    /** Storage that is deleted with the container or the pod. */
     EPHEMERAL
 }

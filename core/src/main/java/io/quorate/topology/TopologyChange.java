@@ -47,17 +47,17 @@ public final class TopologyChange {
             this.text = text;
         }
 
-        /** {@return what it does} */
+        /** {@return the action of this step} */
         public Action action() {
             return action;
         }
 
-        /** {@return the nodes that it is about} */
+        /** {@return the nodes that this step affects} */
         public SortedSet<Integer> nodeIds() {
             return nodeIds;
         }
 
-        /** {@return an instruction for people, with the call or command} */
+        /** {@return a human-readable instruction, with the call or command} */
         public String describe() {
             return text;
         }
@@ -117,7 +117,7 @@ public final class TopologyChange {
 
     /**
      * Returns the topology after the change. Pass it to {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or
-     * {@code KubernetesManifests}. Its files cannot found a dynamic quorum.
+     * {@code KubernetesManifests}. Its files cannot bootstrap a dynamic quorum.
      *
      * @return the declared topology, with the racks and pods that the remaining nodes have
      */
@@ -143,7 +143,7 @@ public final class TopologyChange {
     }
 
     /**
-     * Returns what the restart sets in a node's file. {@code UpgradeRequest.restartFor(change)} applies it.
+     * Returns the properties that the restart sets in a node's file. {@code UpgradeRequest.restartFor(change)} applies it.
      *
      * <p>A key that has a dynamic value is left out. Brokers report neither secrets nor the settings of plugins, so those cause no restart,
      * but a restart sets {@code super.users} and all that are declared as properties. A node whose settings cannot be read, such as a
@@ -158,7 +158,7 @@ public final class TopologyChange {
     }
 
     /**
-     * Returns what the restart removes from a node's file, because the topology does not declare it.
+     * Returns the properties that the restart removes from a node's file, because the topology does not declare it.
      *
      * @param nodeId the node
      * @return the keys; empty if the node is not restarted
@@ -173,7 +173,7 @@ public final class TopologyChange {
         return warnings;
     }
 
-    /** {@return the numbered steps and the warnings, as text for people} */
+    /** {@return the numbered steps and the warnings, as human-readable text} */
     public String describe() {
         StringBuilder text = new StringBuilder(
                 steps.isEmpty()

@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The differences between a declared cluster and the one that runs.
+ * The differences between a declared topology and the running cluster.
  *
  * @param differences everything that is not as declared
- * @param gaps what could not be seen, so that it may differ as well
+ * @param gaps the state that could not be read, which may hide further differences
  */
 public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
     /** Copies the lists. */
@@ -24,40 +24,40 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
     }
 
     /**
-     * One thing that is not as declared.
+     * One difference between the topology and the running cluster.
      *
-     * @param kind what it is about
-     * @param subject which one, such as {@code broker 3}
-     * @param declared what the topology says
-     * @param live what was seen
-     * @param source who set it, for configs
+     * @param kind the kind of difference
+     * @param subject the affected resource, such as {@code broker 3}
+     * @param declared the declared value
+     * @param live the observed value
+     * @param source the config source, for configs
      */
     public record Difference(
             Kind kind, String subject, String declared, String live, Optional<ConfigValue.Source> source)
             implements Finding {
         /**
-         * What may differ.
+         * The kind of difference.
          *
          * <p>Later releases may add constants.
          */
         public enum Kind {
-            /** Another cluster. */
+            /** The cluster id differs. */
             CLUSTER_ID,
             /** A declared broker that is not registered. */
             MISSING_BROKER,
-            /** A declared broker that is registered and not alive. */
+            /** A declared broker that is registered but fenced. */
             FENCED_BROKER,
             /** A registered broker that is not declared. */
             UNEXPECTED_BROKER,
-            /** Another rack. */
+            /** The rack differs. */
             RACK,
-            /** Another address. */
+            /** The address differs. */
             ENDPOINT,
-            /** Other controllers, or another directory id. */
+            /** The voter set or a voter's directory id differs. */
             VOTERS,
-            /** Static in place of dynamic, or the other way round. */
+            /** The quorum is static instead of dynamic, or vice versa. */
             QUORUM_KIND,
-            /** Another value of a config. */
+            /** A config value differs. */
             CONFIG
         }
 
@@ -91,7 +91,7 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
     }
 
     /**
-     * Tells whether what runs is what is declared, and everything was seen.
+     * Returns whether the cluster was read completely and matches the topology.
      *
      * @return whether there is neither a difference nor a gap
      */

@@ -3,25 +3,25 @@ package io.quorate.topology;
 
 import io.quorate.result.Finding;
 
-/** Something that works now and will cause trouble later. */
+/** A risk in a valid topology, as reported by {@link ClusterTopology#check()}. */
 public sealed interface TopologyFinding extends Finding permits QuorumFinding, DurabilityFinding, NodeFinding {
-    /** How bad it is. The worst comes first. */
+    /** The severity of a finding, from most to least severe. */
     enum Severity {
         /** Records or the cluster are at risk in ordinary operation. */
         ERROR,
-        /** A single failure does more harm than it must. */
+        /** A single failure causes avoidable damage. */
         WARNING,
-        /** Good to know. */
+        /** Informational only. */
         INFO
     }
 
-    /** {@return how bad it is} */
+    /** {@return the severity} */
     Severity severity();
 
-    /** {@return what is unwise, with the values} */
+    /** {@return a description of the risk, with the relevant values} */
     String reason();
 
-    /** {@return what to do about it} */
+    /** {@return the remedy} */
     @Override
     String remedy();
 

@@ -43,9 +43,9 @@ public final class TopologyNode {
     }
 
     /**
-     * Returns a builder of a broker.
+     * Returns a builder for a broker.
      *
-     * @param nodeId its id
+     * @param nodeId the node id
      * @return the builder
      */
     public static Builder broker(int nodeId) {
@@ -53,9 +53,9 @@ public final class TopologyNode {
     }
 
     /**
-     * Returns a builder of a controller.
+     * Returns a builder for a controller.
      *
-     * @param nodeId its id
+     * @param nodeId the node id
      * @return the builder
      */
     public static Builder controller(int nodeId) {
@@ -63,9 +63,9 @@ public final class TopologyNode {
     }
 
     /**
-     * Returns a builder of a node with both roles.
+     * Returns a builder for a node with both roles.
      *
-     * @param nodeId its id
+     * @param nodeId the node id
      * @return the builder
      */
     public static Builder combined(int nodeId) {
@@ -77,69 +77,53 @@ public final class TopologyNode {
         return nodeId;
     }
 
-    /**
-     * Returns its roles.
-     *
-     * @return one or two
-     */
+    /** {@return the node's roles: broker, controller or both} */
     public Set<NodeRole> roles() {
         return roles;
     }
 
-    /**
-     * Tells whether it keeps records.
-     *
-     * @return whether it is a broker
-     */
+    /** {@return whether the node has the broker role} */
     public boolean isBroker() {
         return roles.contains(NodeRole.BROKER);
     }
 
-    /**
-     * Tells whether it votes.
-     *
-     * @return whether it is a controller
-     */
+    /** {@return whether the node has the controller role} */
     public boolean isController() {
         return roles.contains(NodeRole.CONTROLLER);
     }
 
-    /**
-     * Returns where it stands.
-     *
-     * @return its rack, or empty
-     */
+    /** {@return the node's rack, or empty if it has none} */
     public Optional<String> rack() {
         return rack;
     }
 
     /**
-     * Returns the host under which it is known in a network.
+     * Returns the node's advertised host in a network.
      *
      * @param network the network
-     * @return a host, or empty if it is not known there
+     * @return the host, or empty if the node has none in that network
      */
     public Optional<String> host(String network) {
         return Optional.ofNullable(hosts.get(network));
     }
 
-    /** {@return the host under which nodes know it} */
+    /** {@return the node's advertised host in the internal network} */
     public String host() {
         return hosts.getOrDefault(Listener.INTERNAL, "kafka-" + nodeId);
     }
 
     /**
-     * Returns the port of a listener, if it is another one here.
+     * Returns this node's port override for a listener.
      *
      * @param listener the listener's name
-     * @return a port, or empty for the listener's own
+     * @return the port, or empty if the node uses the listener's port
      */
     public OptionalInt port(String listener) {
         Integer port = ports.get(listener);
         return port == null ? OptionalInt.empty() : OptionalInt.of(port);
     }
 
-    /** {@return the address that it binds; or an empty text for all interfaces} */
+    /** {@return the bind address, or an empty string for all interfaces} */
     public String bindAddress() {
         return bindAddress;
     }
@@ -149,11 +133,7 @@ public final class TopologyNode {
         return logDirs;
     }
 
-    /**
-     * Returns whether its disks outlive it.
-     *
-     * @return the kind of its storage
-     */
+    /** {@return whether the node's storage is persistent or ephemeral} */
     public Storage storage() {
         return storage;
     }
@@ -161,13 +141,13 @@ public final class TopologyNode {
     /**
      * Returns the id of its metadata log dir.
      *
-     * @return the id with which the first voters of a dynamic quorum are formatted, or empty
+     * @return the id with which the initial voters of a dynamic quorum are formatted, or empty
      */
     public Optional<Uuid> directoryId() {
         return directoryId;
     }
 
-    /** {@return a builder that holds what this node is} */
+    /** {@return a builder initialized with this node} */
     public Builder toBuilder() {
         Builder builder = new Builder(nodeId, EnumSet.copyOf(roles));
         builder.rack = rack;
@@ -207,7 +187,7 @@ public final class TopologyNode {
         return List.of(nodeId, roles, rack, hosts, ports, bindAddress, logDirs, storage, directoryId, origin);
     }
 
-    /** Collects what a node is. */
+    /** Builds a {@link TopologyNode}. */
     @CanIgnoreReturnValue
     public static final class Builder {
         private final int nodeId;
@@ -230,10 +210,10 @@ public final class TopologyNode {
         }
 
         /**
-         * Says where it stands. If not set, it has no rack.
+         * Sets the rack. If not set, the node has no rack.
          *
-         * @param name a rack, zone or hall
-         * @return this
+         * @param name a rack, zone or data hall
+         * @return this builder
          */
         public Builder rack(String name) {
             if (name.isBlank()) {
@@ -246,21 +226,21 @@ public final class TopologyNode {
         }
 
         /**
-         * Names the host under which nodes, and clients inside, know it. If not set, {@code kafka-<id>}.
+         * Sets the host advertised to other nodes and to clients in the internal network. The default is {@code kafka-<id>}.
          *
          * @param host a name or an address
-         * @return this
+         * @return this builder
          */
         public Builder host(String host) {
             return host(Listener.INTERNAL, host);
         }
 
         /**
-         * Names the host under which clients of a network know it. If not set, it has no listeners of that network.
+         * Sets the host advertised to clients in a network. If not set, the node has no listeners in that network.
          *
          * @param network the network
          * @param host a name or an address
-         * @return this
+         * @return this builder
          */
         public Builder host(String network, String host) {
             if (host.isBlank() || host.equals("0.0.0.0")) {
@@ -272,11 +252,11 @@ public final class TopologyNode {
         }
 
         /**
-         * Gives a listener another port on this node. If not set, the listener's own.
+         * Overrides the port of a listener on this node. If not set, the listener's port is used.
          *
          * @param listener the listener's name
          * @param port the port
-         * @return this
+         * @return this builder
          */
         public Builder port(String listener, int port) {
             ports.put(listener, port);
@@ -284,10 +264,10 @@ public final class TopologyNode {
         }
 
         /**
-         * Says which address it binds. If not set, those of all interfaces.
+         * Sets the bind address. If not set, the node binds to all interfaces.
          *
          * @param address an address of the machine
-         * @return this
+         * @return this builder
          */
         public Builder bindAddress(String address) {
             this.bindAddress = address;
@@ -297,8 +277,8 @@ public final class TopologyNode {
         /**
          * Adds a log dir. If not set, {@code /var/lib/kafka/data}.
          *
-         * @param path where it is
-         * @return this
+         * @param path the path of the log dir
+         * @return this builder
          */
         public Builder logDir(String path) {
             logDirs.add(path);
@@ -306,10 +286,10 @@ public final class TopologyNode {
         }
 
         /**
-         * Says whether its disks outlive it. If not set, they do.
+         * Sets whether the node's storage is persistent or ephemeral. The default is persistent.
          *
          * @param kind the kind of its storage
-         * @return this
+         * @return this builder
          */
         public Builder storage(Storage kind) {
             this.storage = kind;
@@ -317,22 +297,18 @@ public final class TopologyNode {
         }
 
         /**
-         * Sets the id of its metadata log dir, which the first voters of a dynamic quorum need. If not set, the topology
-         * derives one from the cluster id and the node id.
+         * Sets the id of its metadata log dir, which the initial voters of a dynamic quorum need. If not set, the topology derives one from
+         * the cluster id and the node id.
          *
          * @param id the id
-         * @return this
+         * @return this builder
          */
         public Builder directoryId(Uuid id) {
             this.directoryId = Optional.of(id);
             return this;
         }
 
-        /**
-         * Builds.
-         *
-         * @return the node
-         */
+        /** {@return the node} */
         public TopologyNode build() {
             return new TopologyNode(this);
         }

@@ -8,12 +8,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How listeners are secured. Secrets are never in it: they are files in a directory of each node, one secret in each, which
- * is how Kubernetes and Docker hand them out; {@code server.properties} refers to them through Kafka's
- * {@code DirectoryConfigProvider}.
+ * The security settings of listeners. They contain no secrets: each secret is a file in a directory on each node, as Kubernetes and Docker
+ * mount them; {@code server.properties} refers to them through Kafka's {@code DirectoryConfigProvider}.
  *
- * <p>The files: {@code keystore.p12}, {@code truststore.p12}, {@code store-password}, and, if brokers speak SASL to each other,
- * {@code user-password}. Passwords end without a line break.
+ * <p>The files are {@code keystore.p12}, {@code truststore.p12}, {@code store-password}, and, if the inter-broker listener uses SASL,
+ * {@code user-password}. Password files must not end with a line break.
  */
 public final class TopologySecurity {
     /** The file with the node's key. */
@@ -34,11 +33,11 @@ public final class TopologySecurity {
     private final String user;
     private final List<String> superUsers;
 
-    /** Whether clients show a certificate. */
+    /** Whether clients must present a TLS certificate. */
     public enum ClientCertificates {
-        /** They need none. */
+        /** No client certificate is required. */
         NONE,
-        /** Only who shows one is let in (mutual TLS). */
+        /** Clients must present a certificate (mutual TLS). */
         REQUIRED
     }
 
@@ -53,50 +52,34 @@ public final class TopologySecurity {
     /**
      * Returns a builder.
      *
-     * @param secretsDirectory where the files with secrets are on each node, such as {@code /etc/kafka/secrets}
+     * @param secretsDirectory the directory of the secret files on each node, such as {@code /etc/kafka/secrets}
      * @return the builder
      */
     public static Builder builder(String secretsDirectory) {
         return new Builder(secretsDirectory);
     }
 
-    /**
-     * Returns where the secrets are.
-     *
-     * @return a directory on each node
-     */
+    /** {@return the directory of the secret files on each node} */
     public String secretsDirectory() {
         return secretsDirectory;
     }
 
-    /**
-     * Returns whether clients show a certificate. Controllers always do to each other, where they use TLS.
-     *
-     * @return what listeners for clients ask
-     */
+    /** {@return whether client listeners require a certificate; controllers that use TLS always present one to each other} */
     public ClientCertificates clientCertificates() {
         return clientCertificates;
     }
 
-    /**
-     * Returns how clients log in.
-     *
-     * @return a SCRAM mechanism, or empty without SASL
-     */
+    /** {@return the SCRAM mechanism that clients authenticate with, or empty without SASL} */
     public Optional<String> saslMechanism() {
         return saslMechanism;
     }
 
-    /** {@return whom nodes log in as where brokers speak SASL to each other} */
+    /** {@return the user that nodes authenticate as if the inter-broker listener uses SASL} */
     public String user() {
         return user;
     }
 
-    /**
-     * Returns whom ACLs do not stop; if there is anybody, the authorizer is on.
-     *
-     * @return principals such as {@code User:admin}
-     */
+    /** {@return the super users, such as {@code User:admin}, which bypass ACLs; the authorizer is enabled if there are any} */
     public List<String> superUsers() {
         return superUsers;
     }
@@ -115,7 +98,7 @@ public final class TopologySecurity {
         return List.of(secretsDirectory, clientCertificates, saslMechanism, user, superUsers);
     }
 
-    /** Collects what is secured. */
+    /** Builds a {@link TopologySecurity}. */
     @CanIgnoreReturnValue
     public static final class Builder {
         private final String secretsDirectory;
@@ -137,9 +120,9 @@ public final class TopologySecurity {
         }
 
         /**
-         * Asks clients for certificates. If not set, they need none.
+         * Requires clients to present a certificate. If not set, none is required.
          *
-         * @return this
+         * @return this builder
          */
         public Builder requireClientCertificates() {
             this.clientCertificates = ClientCertificates.REQUIRED;
@@ -147,10 +130,10 @@ public final class TopologySecurity {
         }
 
         /**
-         * Lets clients log in by SCRAM. If not set, there is no SASL.
+         * Enables SCRAM authentication for clients. If not set, SASL is disabled.
          *
          * @param mechanism {@code SCRAM-SHA-256} or {@code SCRAM-SHA-512}
-         * @return this
+         * @return this builder
          */
         public Builder scram(String mechanism) {
             if (!mechanism.equals("SCRAM-SHA-256") && !mechanism.equals("SCRAM-SHA-512")) {
@@ -162,10 +145,10 @@ public final class TopologySecurity {
         }
 
         /**
-         * Names the user that nodes log in as. If not set, {@code quorate}.
+         * Sets the user that nodes authenticate as. The default is {@code quorate}.
          *
          * @param name a user
-         * @return this
+         * @return this builder
          */
         public Builder user(String name) {
             if (name.contains(",")) {
@@ -177,11 +160,11 @@ public final class TopologySecurity {
         }
 
         /**
-         * Turns the authorizer on and names somebody whom ACLs do not stop: the nodes themselves must be among them. If not
-         * set, everybody who is let in may do everything.
+         * Adds a super user, which bypasses ACLs, and enables the authorizer. The nodes' own principals must be super users. If not set,
+         * every client that can connect may perform any operation.
          *
          * @param principal such as {@code User:admin}
-         * @return this
+         * @return this builder
          */
         public Builder superUser(String principal) {
             if (!principal.startsWith("User:")) {
@@ -192,11 +175,7 @@ public final class TopologySecurity {
             return this;
         }
 
-        /**
-         * Builds.
-         *
-         * @return the settings
-         */
+        /** {@return the security settings} */
         public TopologySecurity build() {
             return new TopologySecurity(this);
         }

@@ -1,6 +1,6 @@
 /**
- * Describes a cluster: {@link io.quorate.topology.ClusterTopology} has its nodes, roles, racks, listeners, quorum and
- * durability; says which failures it survives and what is unwise; and compares it with the cluster that runs.
+ * Describes a cluster: {@link io.quorate.topology.ClusterTopology} has its nodes, roles, racks, listeners, quorum and durability; reports
+ * its failure tolerance and risks; and compares it with a running cluster.
  */
 @CheckReturnValue
 @NullMarked
