@@ -15,7 +15,7 @@ public final class ClientProperties {
      * @param topology the cluster
      * @param network the network that the client is in, such as {@link Listener#INTERNAL}
      * @return the file
-     * @throws IllegalArgumentException if no broker is reached from that network
+     * @throws IllegalArgumentException if no broker is reachable from that network
      */
     public static RenderedFile of(ClusterTopology topology, String network) {
         StringBuilder text = new StringBuilder(

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A Compose file with one service for each node, of the image {@code apache/kafka}, and the properties of each node beside it.
- * Each service formats its storage, if it is new, and becomes the broker: the entry point of the image is left out, since it
- * formats for static quorums only and drops its whole configuration if any {@code KAFKA_*} variable is set.
+ * Generates a Compose file with one {@code apache/kafka} service per node, and a properties file for each node. Each service formats its
+ * storage if it is new, then execs the broker. The image's entry point is bypassed, because it formats only for static quorums and discards
+ * its whole configuration if any {@code KAFKA_*} variable is set.
  *
- * <p>All nodes are on one machine, so it proves configurations, not availability. The ports of listeners outside the network
+ * <p>All nodes run on one machine, so this tests configurations, not availability. The ports of listeners outside the network
  * {@link Listener#INTERNAL} are published on the loopback address of that machine.
  */
 public final class ComposeFile {
@@ -35,10 +35,10 @@ public final class ComposeFile {
     /**
      * Renders the files: {@code compose.yaml} and {@code config/node-<id>.properties}.
      *
-     * @param topology the cluster; services are named as its nodes' hosts inside
+     * @param topology the cluster; services are named after the internal hosts of its nodes
      * @return the files
-     * @throws IllegalArgumentException with ZooKeeper, or if a running node's settings or address show that no generated Compose
-     *     file started it
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, or if a running node's settings or address show that no generated
+     *     Compose file started it
      */
     public static List<RenderedFile> of(ClusterTopology topology) {
         return of(topology, Images.OFFICIAL);
@@ -48,7 +48,7 @@ public final class ComposeFile {
      * Renders the files with another image. It must hold the topology's release in {@code /opt/kafka}, and have the user {@code appuser},
      * as a mirror of {@code apache/kafka} does.
      *
-     * @param topology the cluster; services are named as its nodes' hosts inside
+     * @param topology the cluster; services are named after the internal hosts of its nodes
      * @param image such as {@code registry.example.com/apache/kafka}; without a tag or a digest, the tag is the topology's release
      * @return the files
      * @throws IllegalArgumentException as {@link #of(ClusterTopology)} does, or if {@code image} is not an image reference

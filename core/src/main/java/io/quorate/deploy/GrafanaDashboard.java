@@ -25,7 +25,7 @@ public final class GrafanaDashboard {
     private GrafanaDashboard() {}
 
     /**
-     * Renders a dashboard of the only cluster that is scraped; {@code io/quorate/health/quorate-dashboard.json} on the class
+     * Renders a dashboard for a Prometheus that scrapes a single cluster; {@code io/quorate/health/quorate-dashboard.json} on the class
      * path is this file.
      *
      * @return the file
@@ -35,7 +35,7 @@ public final class GrafanaDashboard {
     }
 
     /**
-     * Renders a dashboard of one cluster: it shows only series with the label {@code cluster} of its name.
+     * Renders a dashboard for one cluster. It shows only series whose {@code cluster} label is the topology's name.
      *
      * @param topology the cluster
      * @return the file

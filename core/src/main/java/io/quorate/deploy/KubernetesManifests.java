@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  * Kubernetes manifests of a topology: for each role and rack a StatefulSet with the properties of its pods, a headless service
  * for the nodes, one for clients, disruption budgets and network policies.
  *
- * <p>Node ids are literal: each pod has a file of its own, named as the pod. Pods are replaced only when somebody deletes them
- * ({@code OnDelete}), so that it is never Kubernetes that decides which broker goes next.
+ * <p>Node ids are literal: each pod has its own properties file, named after the pod. Pods are replaced only when they are deleted
+ * ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
  *
  * <p>After {@link ClusterTopology#changeFrom}, each added node has a StatefulSet of its own. Apply the file of an existing
  * StatefulSet only when the nodes that it retires are empty, because Kubernetes then stops their pods.
@@ -57,14 +57,14 @@ public final class KubernetesManifests {
      *
      * @param topology the cluster
      * @return the builder
-     * @throws IllegalArgumentException with ZooKeeper
+     * @throws IllegalArgumentException if the topology uses ZooKeeper
      */
     public static Builder builder(ClusterTopology topology) {
         return new Builder(topology);
     }
 
     /**
-     * Returns the topology as it is in the pods: nodes are known by the names of their pods.
+     * Returns the topology as deployed, in which the internal host of each node is the DNS name of its pod.
      *
      * @return the topology whose properties are rendered
      */
@@ -91,7 +91,7 @@ public final class KubernetesManifests {
     }
 
     /**
-     * Returns which node is which pod.
+     * Returns the mapping of nodes to pods.
      *
      * @return the node ids of each StatefulSet, by its name and in the order of pods
      */
@@ -107,16 +107,12 @@ public final class KubernetesManifests {
         return topology.name() + "-nodes";
     }
 
-    /**
-     * Returns what clients in the same network are told.
-     *
-     * @return {@code bootstrap.servers}, with the names of pods
-     */
+    /** {@return the {@code bootstrap.servers} for clients in the internal network, using the DNS names of the pods} */
     public String bootstrapServers() {
         return topology.bootstrapServers(Listener.INTERNAL);
     }
 
-    /** Collects what pods need. */
+    /** Builds {@link KubernetesManifests}. */
     public static final class Builder {
         private final ClusterTopology topology;
         private String namespace = "kafka";
@@ -137,7 +133,7 @@ public final class KubernetesManifests {
          * and run as user 1000, as a mirror of {@code apache/kafka} does.
          *
          * @param reference such as {@code registry.example.com/apache/kafka}; without a tag or a digest, the tag is the topology's release
-         * @return this
+         * @return this builder
          * @throws IllegalArgumentException if it is not an image reference
          */
         public Builder image(String reference) {
@@ -149,7 +145,7 @@ public final class KubernetesManifests {
          * Sets the namespace. If not set, {@code kafka}.
          *
          * @param name the namespace
-         * @return this
+         * @return this builder
          */
         public Builder namespace(String name) {
             if (!LABEL.matcher(name).matches()) {
@@ -162,8 +158,8 @@ public final class KubernetesManifests {
         /**
          * Sets the size of each log dir's volume. If not set, {@code 100Gi}.
          *
-         * @param quantity a quantity of Kubernetes
-         * @return this
+         * @param quantity a Kubernetes resource quantity
+         * @return this builder
          */
         public Builder storage(String quantity) {
             this.storage = quantity;
@@ -175,7 +171,7 @@ public final class KubernetesManifests {
          * refuses to change the class of an existing StatefulSet.
          *
          * @param name the name of a StorageClass
-         * @return this
+         * @return this builder
          * @throws IllegalArgumentException if no StorageClass can have that name
          */
         public Builder storageClass(String name) {
@@ -192,7 +188,7 @@ public final class KubernetesManifests {
          * Sets the memory of a pod, of which a quarter becomes the heap: the rest is the page cache. If not set, 4096.
          *
          * @param mebibytes at least 1024
-         * @return this
+         * @return this builder
          */
         public Builder memoryMebibytes(int mebibytes) {
             if (mebibytes < 1024) {
@@ -206,7 +202,7 @@ public final class KubernetesManifests {
          * Sets the CPUs that a pod requests. If not set, 1000.
          *
          * @param thousandths thousandths of a CPU
-         * @return this
+         * @return this builder
          */
         public Builder milliCpus(int thousandths) {
             this.milliCpus = thousandths;
@@ -218,7 +214,7 @@ public final class KubernetesManifests {
          * throttling delays a broker's requests and heartbeats.
          *
          * @param thousandths thousandths of a CPU, at least {@link #milliCpus(int)}
-         * @return this
+         * @return this builder
          * @throws IllegalArgumentException if it is not positive
          */
         public Builder milliCpuLimit(int thousandths) {
@@ -231,7 +227,7 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Builds.
+         * Builds the manifests.
          *
          * @return the manifests
          * @throws IllegalArgumentException if the CPU limit is below the request, a running node would get another pod, or a change

@@ -13,12 +13,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The {@code mm2.properties} of a dedicated MirrorMaker 2 (KIP-382) that copies one cluster into another in order to
- * move to it: topics, their configs, and the committed offsets of consumer groups. Nothing in it is secret: passwords
- * are references that a config provider resolves where MirrorMaker runs. The same settings give the same bytes.
+ * The {@code mm2.properties} of a dedicated MirrorMaker 2 (KIP-382) that copies one cluster into another for a migration: topics, their
+ * configs, and the committed offsets of consumer groups. It contains no secrets: passwords are references that a config provider resolves
+ * where MirrorMaker runs. The same settings give the same bytes.
  *
- * <p>What is told to MirrorMaker is made for a move, not for a lasting mirror: nothing is written to the source unless asked
- * for, topics keep their names, and offsets are translated often. Run on MirrorMaker 4.3.1.
+ * <p>The settings are intended for a migration, not for permanent replication: nothing is written to the source unless requested, topics
+ * keep their names, and offsets are translated often. Tested on MirrorMaker 4.3.1.
  */
 public final class MirrorMakerProperties {
     private final SortedMap<String, String> properties;
@@ -30,23 +30,23 @@ public final class MirrorMakerProperties {
         this.file = MirrorMakerText.of(builder.source + " -> " + builder.target, ordered);
     }
 
-    /** What the copies of topics are called. */
+    /** How replicated topics are named on the target. */
     public enum Naming {
         /** As on the source: clients only change their bootstrap servers. */
         SAME,
-        /** With the source's alias and a dot in front, as MirrorMaker does by itself. */
+        /** Prefixed with the source alias and a dot, which is MirrorMaker's default. */
         PREFIXED
     }
 
-    /** How often a record may be copied. */
+    /** The delivery guarantee of replication. */
     public enum Delivery {
-        /** Once, and more often after MirrorMaker failed. */
+        /** At least once: records may be duplicated after a MirrorMaker failure. */
         AT_LEAST_ONCE,
-        /** Once (KIP-618), through transactions on the target. */
+        /** Exactly once (KIP-618), through transactions on the target. */
         EXACTLY_ONCE
     }
 
-    /** Which cluster keeps the topic that says which offset of the target is which of the source. */
+    /** The location of the offset-syncs topic, which maps source offsets to target offsets. */
     public enum OffsetSyncs {
         /** The source: MirrorMaker must be allowed to create a topic there. */
         ON_SOURCE,
@@ -57,8 +57,8 @@ public final class MirrorMakerProperties {
     /**
      * Returns a builder.
      *
-     * @param sourceServers the {@code bootstrap.servers} of the cluster that is left
-     * @param targetServers the {@code bootstrap.servers} of the cluster that is moved to
+     * @param sourceServers the {@code bootstrap.servers} of the source cluster
+     * @param targetServers the {@code bootstrap.servers} of the target cluster
      * @return the builder
      * @throws IllegalArgumentException if one is blank or both are the same
      */
@@ -66,13 +66,13 @@ public final class MirrorMakerProperties {
         return new Builder(sourceServers, targetServers);
     }
 
-    /** {@return the properties; by key} */
+    /** {@return the properties, sorted by key} */
     public SortedMap<String, String> properties() {
         return new TreeMap<>(properties);
     }
 
     /**
-     * Returns the file, in an order for people and with a comment where a value is not obvious.
+     * Returns the file, ordered for readability and with a comment where a value is not obvious.
      *
      * @return the text of {@code mm2.properties}
      */
@@ -115,7 +115,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets what MirrorMaker calls the clusters. If not set, {@code source} and {@code target}.
+         * Sets the cluster aliases. If not set, {@code source} and {@code target}.
          *
          * @param sourceAlias letters, digits, {@code _} and {@code -}
          * @param targetAlias another such name
@@ -140,7 +140,7 @@ public final class MirrorMakerProperties {
          *
          * @param patterns names or regular expressions; at least one
          * @return this builder
-         * @throws IllegalArgumentException if there is none, or one has a comma, which MirrorMaker takes for a separator
+         * @throws IllegalArgumentException if there is none, or one has a comma, which MirrorMaker treats as a separator
          */
         public Builder topics(List<String> patterns) {
             this.topics = patterns("topics", patterns);
@@ -148,12 +148,12 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets which consumer groups are translated. If not set, all but {@code console-consumer-.*}, {@code connect-.*} and
+         * Sets the consumer groups whose offsets are translated. If not set, all but {@code console-consumer-.*}, {@code connect-.*} and
          * {@code __.*}.
          *
          * @param patterns ids or regular expressions; at least one
          * @return this builder
-         * @throws IllegalArgumentException if there is none, or one has a comma, which MirrorMaker takes for a separator
+         * @throws IllegalArgumentException if there is none, or one has a comma, which MirrorMaker treats as a separator
          */
         public Builder groups(List<String> patterns) {
             this.groups = patterns("groups", patterns);
@@ -161,11 +161,11 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how clients of the source connect, for example {@code security.protocol}. If not set, in plain text.
+         * Sets the client configs for the source cluster, for example {@code security.protocol}. If not set, clients use PLAINTEXT.
          *
-         * @param settings keys and values of Kafka's clients; secrets as references like <code>${secrets:/etc/mm2:password}</code>
+         * @param settings Kafka client configs; secrets as references like <code>${secrets:/etc/mm2:password}</code>
          * @return this builder
-         * @throws IllegalArgumentException if a secret is no reference
+         * @throws IllegalArgumentException if a secret is not a config provider reference
          */
         public Builder sourceClient(Map<String, String> settings) {
             this.sourceClient = withoutSecrets("source", settings);
@@ -173,11 +173,11 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how clients of the target connect. If not set, in plain text.
+         * Sets the client configs for the target cluster. If not set, clients use PLAINTEXT.
          *
-         * @param settings keys and values of Kafka's clients; secrets as references like <code>${secrets:/etc/mm2:password}</code>
+         * @param settings Kafka client configs; secrets as references like <code>${secrets:/etc/mm2:password}</code>
          * @return this builder
-         * @throws IllegalArgumentException if a secret is no reference
+         * @throws IllegalArgumentException if a secret is not a config provider reference
          */
         public Builder targetClient(Map<String, String> settings) {
             this.targetClient = withoutSecrets("target", settings);
@@ -188,7 +188,7 @@ public final class MirrorMakerProperties {
          * Adds a config provider, which resolves references in values. If not set, there is none, and values that are
          * references are refused.
          *
-         * @param name what references begin with
+         * @param name the provider name used in references
          * @param className its class, for example {@code org.apache.kafka.common.config.provider.DirectoryConfigProvider}
          * @param parameters its own settings, for example {@code allowed.paths}
          * @return this builder
@@ -200,7 +200,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets what the copies are called. If not set, {@link Naming#SAME}.
+         * Sets how replicated topics are named. If not set, {@link Naming#SAME}.
          *
          * @param newNaming the naming
          * @return this builder
@@ -211,9 +211,9 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how often a record may be copied. If not set, {@link Delivery#AT_LEAST_ONCE}.
+         * Sets the delivery guarantee. If not set, {@link Delivery#AT_LEAST_ONCE}.
          *
-         * @param newDelivery the delivery
+         * @param newDelivery the guarantee
          * @return this builder
          */
         public Builder delivery(Delivery newDelivery) {
@@ -233,8 +233,8 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how many brokers there are, which bounds the replicas of what MirrorMaker creates: three, or as many as there
-         * are brokers. If not set, one broker in the source and three in the target.
+         * Sets the broker counts, which limit the replication factor of topics that MirrorMaker creates: three, or the broker count if
+         * lower. The default is one broker in the source and three in the target.
          *
          * @param inSource at least 1
          * @param inTarget at least 1
@@ -252,7 +252,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets into how many tasks partitions and groups are divided. If not set, 4.
+         * Sets the maximum number of tasks over which partitions and groups are distributed. The default is 4.
          *
          * @param most at least 1
          * @return this builder
@@ -267,9 +267,8 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how many records may be copied in a partition between two that are written down for the translation of offsets: so
-         * many records, and some more, a group may read again. If not set, 0: every one is written down, if MirrorMaker finds the
-         * time.
+         * Sets how many records of a partition may be replicated between two offset syncs. After offset translation, a group may reread
+         * that many records, and somewhat more. The default is 0: every record gets an offset sync, as far as MirrorMaker can keep up.
          *
          * @param records not negative; Kafka's default is 100
          * @return this builder
@@ -289,7 +288,7 @@ public final class MirrorMakerProperties {
          *
          * @param interval whole seconds, at least one
          * @return this builder
-         * @throws IllegalArgumentException if it is not
+         * @throws IllegalArgumentException if the interval is not a positive whole number of seconds
          */
         public Builder refresh(Duration interval) {
             this.refresh = seconds("refresh", interval);
@@ -301,7 +300,7 @@ public final class MirrorMakerProperties {
          *
          * @param interval whole seconds, at least one
          * @return this builder
-         * @throws IllegalArgumentException if it is not
+         * @throws IllegalArgumentException if the interval is not a positive whole number of seconds
          */
         public Builder checkpoints(Duration interval) {
             this.checkpoints = seconds("checkpoints", interval);
@@ -314,7 +313,7 @@ public final class MirrorMakerProperties {
          * @param key the key
          * @param value the value; a secret only as a reference
          * @return this builder
-         * @throws IllegalArgumentException if a secret is no reference
+         * @throws IllegalArgumentException if a secret is not a config provider reference
          */
         public Builder property(String key, String value) {
             withoutSecrets("properties", Map.of(key, value));

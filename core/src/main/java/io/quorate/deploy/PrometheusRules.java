@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Alert rules of Prometheus for the metrics of {@code io.quorate.health.metrics.ClusterMetrics}. Each alert says what is the
- * matter and what to do. A cluster that cannot be seen is an alert of its own: silence is never good news.
+ * Prometheus alerting rules for the metrics of {@code io.quorate.health.metrics.ClusterMetrics}. Each alert states the problem and the
+ * remedy. A cluster that cannot be observed raises its own alert, so missing data is never mistaken for health.
  */
 public final class PrometheusRules {
     private static final String FILE = "quorate-alerts.yml";
@@ -25,8 +25,8 @@ public final class PrometheusRules {
     }
 
     /**
-     * Renders rules for one cluster: they look only at series with the label {@code cluster} of its name, and know how many
-     * brokers and voters it has.
+     * Renders rules for one cluster. They match only series whose {@code cluster} label is the topology's name, and use its declared broker
+     * and voter counts.
      *
      * @param topology the cluster
      * @return the file

@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The properties of one node, as its {@code server.properties}. Nothing in it is secret: passwords are references to files.
+ * The properties of one node, as its {@code server.properties}. It contains no secrets: passwords are references to files.
  *
- * <p>Values are preserved exactly: everything but printable ASCII is escaped. What Kafka or a container runtime would
- * split is refused: a comma or colon in a mounted log directory or in the directory for secrets, and a comma in the
- * SCRAM user. Secrets are read through Kafka's {@code DirectoryConfigProvider}.
+ * <p>Values are preserved exactly: everything but printable ASCII is escaped. Values that Kafka or a container runtime would split are
+ * rejected: a comma or colon in a mounted log directory or in the directory for secrets, and a comma in the SCRAM user. Secrets are read
+ * through Kafka's {@code DirectoryConfigProvider}.
  */
 public final class ServerProperties {
     private static final Map<String, String> WHY = Map.of(
@@ -45,14 +45,14 @@ public final class ServerProperties {
      *
      * @param topology the cluster
      * @param nodeId the node
-     * @return by key
+     * @return the properties, sorted by key
      */
     public static SortedMap<String, String> of(ClusterTopology topology, int nodeId) {
         return new TreeMap<>(properties(topology, nodeId));
     }
 
     /**
-     * Returns the file of a node, in an order for people and with a comment where a value is not obvious.
+     * Returns the file of a node, ordered for readability and with a comment where a value is not obvious.
      *
      * @param topology the cluster
      * @param nodeId the node

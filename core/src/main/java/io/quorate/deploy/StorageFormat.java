@@ -11,31 +11,31 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The arguments of {@code kafka-storage} that format the storage of a node. Safe to run at each start: a formatted
- * storage is left as it is, and one of another cluster is refused.
+ * The arguments of {@code kafka-storage} that format the storage of a node. Safe to run at each start: formatted storage is left unchanged,
+ * and storage of another cluster is refused.
  *
- * <p>For a {@linkplain ClusterTopology#isForNewCluster() new cluster} with a dynamic quorum, the arguments name the initial
- * voters, whose directory ids are derived from the cluster id and the node id. After {@link ClusterTopology#changeFrom} they
- * name none, so that no node with empty storage can found a second quorum.
+ * <p>For a {@linkplain ClusterTopology#isForNewCluster() new cluster} with a dynamic quorum, the arguments name the initial voters, whose
+ * directory ids are derived from the cluster id and the node id. After {@link ClusterTopology#changeFrom} they name none, so that no node
+ * with empty storage can bootstrap a second quorum.
  *
- * @param arguments what the tool is told, but for the user's password
- * @param scramUser the SCRAM user that nodes log in as, whose password the tool must be told as well: brokers could not log
- *     in to make it; empty if there is none
+ * @param arguments the tool's arguments, excluding the SCRAM credentials
+ * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Its password must also be passed to the tool,
+ *     because brokers could not authenticate to create the user later
  */
 public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUser) {
     /**
-     * The user with which nodes log in to each other.
+     * The SCRAM user for inter-broker authentication.
      *
      * @param mechanism the SCRAM mechanism
      * @param name the user
-     * @param passwordFile where its password is
+     * @param passwordFile the path of its password file
      */
     public record ScramUser(String mechanism, String name, String passwordFile) {
         /**
          * Returns the value of {@code --add-scram}.
          *
-         * @param password the password, or a command of a shell that prints it
-         * @return for the tool
+         * @param password the password, or a shell command that prints it
+         * @return the option value
          */
         public String option(String password) {
             return mechanism + "=[name=" + name + ",password=" + password + "]";
@@ -48,14 +48,14 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
     }
 
     /**
-     * Says how a node is formatted.
+     * Returns the arguments that format the storage of a node.
      *
      * @param topology the cluster
      * @param nodeId the node
-     * @param config where its {@code server.properties} is
+     * @param config the path of its {@code server.properties}
      * @return the format
-     * @throws IllegalArgumentException with ZooKeeper, where nothing is formatted, or if controllers were added to a topology that
-     *     was read from a running cluster
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, where nothing is formatted, or if controllers were added to a
+     *     topology that was read from a running cluster
      */
     public static StorageFormat of(ClusterTopology topology, int nodeId, String config) {
         if (topology.quorum() == QuorumKind.ZOOKEEPER) {

@@ -6,18 +6,18 @@ import io.quorate.result.Finding;
 /**
  * A problem in a file: something that will break at run time.
  *
- * @param rule which rule found it
- * @param severity how bad it is
- * @param place where
- * @param breaks what happens at run time, with the values
- * @param fix what to write
+ * @param rule the rule that reported it
+ * @param severity the severity
+ * @param place the file and line
+ * @param breaks the run-time consequence, with the relevant values
+ * @param fix the suggested change
  */
 public record LintFinding(LintRule rule, Severity severity, Place place, String breaks, String fix) implements Finding {
-    /** How bad it is. */
+    /** The severity of a finding. */
     public enum Severity {
-        /** Records, or the whole cluster, are lost or never come up. */
+        /** Records or the whole cluster will be lost, or the cluster will not start. */
         ERROR,
-        /** A failure will do more harm than it must. */
+        /** A failure will cause avoidable damage. */
         WARNING
     }
 

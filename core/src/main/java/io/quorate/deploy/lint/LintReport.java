@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 /**
  * The result of a lint: all problems, and what could not be read.
  *
- * @param findings by file and line
- * @param unreadable files, and parts of them, that could not be read or were not understood, and why: nothing is known of them
- * @param nodes the Kafka nodes that were recovered, in words
- * @param unknown what could not be told from the files, such as values of secrets: neither right nor wrong
+ * @param findings the findings, sorted by file and line
+ * @param unreadable the files or parts of files that could not be read or interpreted, with the reasons; they were not checked
+ * @param nodes descriptions of the Kafka nodes found in the files
+ * @param unknown values that cannot be determined from the files, such as secrets; they count as neither valid nor invalid
  */
 public record LintReport(
         List<LintFinding> findings, List<Unreadable> unreadable, List<String> nodes, List<String> unknown) {
@@ -21,8 +21,8 @@ public record LintReport(
     /**
      * A file, or a part of one, that could not be read or was not understood.
      *
-     * @param place where it begins
-     * @param reason why, and what to do
+     * @param place the file and line where it begins
+     * @param reason the cause and the remedy
      */
     public record Unreadable(LintFinding.Place place, String reason) implements Finding {
         /** {@return {@code ERROR}, because a report with an unreadable file has errors} */
@@ -43,7 +43,7 @@ public record LintReport(
             return "";
         }
 
-        /** {@return it on one line} */
+        /** {@return a one-line description} */
         public String describe() {
             return place + ": not read: " + reason;
         }
@@ -57,28 +57,20 @@ public record LintReport(
         unknown = List.copyOf(unknown);
     }
 
-    /**
-     * Tells whether all was understood, and nothing is wrong with it.
-     *
-     * @return whether there is no finding, and nothing that was not read
-     */
+    /** {@return whether all input was readable and there are no findings} */
     public boolean isClean() {
         return unreadable.isEmpty() && findings.isEmpty();
     }
 
-    /**
-     * Tells whether somebody must act.
-     *
-     * @return whether there is an error, or something that was not read
-     */
+    /** {@return whether any finding is an error, or any input was unreadable} */
     public boolean hasErrors() {
         return !unreadable.isEmpty()
                 || findings.stream().anyMatch(finding -> finding.severity() == LintFinding.Severity.ERROR);
     }
 
     /**
-     * Returns the report as text: a line for each finding, and a count. Of a file with very many findings, each rule has its first
-     * ones in full and the lines of the others, so that all fits on a screen.
+     * Returns the report as text: a line for each finding, and the totals. For a file with many findings, the first few of each rule are
+     * shown in full and the rest as line numbers, so that the report fits on a screen.
      *
      * @return the text, which ends with a line break
      */

@@ -2,58 +2,58 @@
 package io.quorate.deploy.lint;
 
 /**
- * The rules of the lint.
+ * The rules that {@link ManifestLint} checks.
  *
  * <p>Later releases may add constants.
  */
 public enum LintRule {
-    /** Node ids are not one for each pod. */
+    /** Pods do not get unique, numeric node ids. */
     K01("Pods do not get unique, numeric node ids"),
     /** A variable is not defined where it is used. */
     K02("A variable is not defined where it is used"),
     /** The cluster id is missing, a sample, or not the same everywhere. */
     K03("The cluster id is missing, a sample, or differs between nodes"),
-    /** Variables replace the image's whole configuration, and something is missing. */
+    /** Required settings are missing, for example because environment variables replace the image's whole configuration. */
     K04("Required settings are missing, for example because variables replace the image's defaults"),
-    /** The voters are not the controllers. */
+    /** The voter list does not match the controllers. */
     K05("The voter list does not match the controllers"),
-    /** The image does not format for a dynamic quorum. */
+    /** The image cannot format storage for a dynamic quorum. */
     K06("The image cannot format storage for a dynamic quorum"),
-    /** Voters and bootstrap servers of controllers are both set. */
+    /** Both static voters and controller bootstrap servers are set. */
     K07("Both static voters and controller bootstrap servers are set"),
     /** Too few controllers, an even number, or all in one zone. */
     K08("Too few controllers, an even number, or all in one zone"),
-    /** Clients and brokers are sent to a wrong address. */
+    /** An advertised address is wrong. */
     K09("An advertised address is wrong"),
     /** Listeners contradict each other. */
     K10("Listeners contradict each other"),
-    /** Every replica must be in sync. */
+    /** The min ISR is not below the replication factor, so writes need every replica to be in sync. */
     K11("min.insync.replicas requires every replica"),
-    /** Topics have too few replicas unless they say otherwise. */
+    /** The default replication factor or {@code min.insync.replicas} is too low. */
     K12("The replication factor or min.insync.replicas is too low"),
     /** Internal topics have one replica. */
     K13("Internal topics have one replica"),
     /** Internal topics need more brokers than there are. */
     K14("Internal topics need more brokers than there are"),
-    /** Topics appear by mistake. */
+    /** Automatic topic creation is enabled, so a mistyped name creates a topic. */
     K15("Topics are created automatically"),
-    /** Acknowledged records may be lost by an election. */
+    /** Unclean leader election is enabled, which can lose acknowledged records. */
     K16("Unclean leader election can lose acknowledged records"),
-    /** Records are not on a disk that stays. */
+    /** Records are not on persistent storage. */
     K17("Records are not on persistent storage"),
-    /** Pods have no disk of their own. */
+    /** Pods have no persistent volume of their own. */
     K18("Pods have no persistent volume of their own"),
     /** A probe harms the broker that it watches. */
     K19("A probe harms the broker that it checks"),
-    /** Pods do not find each other when they start. */
+    /** Pods cannot discover each other at startup. */
     K20("Pods cannot find each other at startup"),
-    /** Variables of a service drop the image's configuration. */
+    /** Kubernetes service link variables cause the image to discard its configuration. */
     K21("Service link variables break the image's configuration"),
     /** Nothing stops two nodes from being drained at once. */
     K22("Nothing stops two nodes from being drained at once"),
-    /** Nodes may land on one machine. */
+    /** Several nodes may be scheduled on one machine. */
     K23("Several nodes may be scheduled on one machine"),
-    /** Racks are set on some brokers, or are all the same. */
+    /** Racks are set on only some brokers, or are all the same. */
     K24("Racks are set on only some brokers, or are all the same"),
     /** The settings do not fit the image. */
     K25("The settings do not match the image"),
@@ -61,19 +61,19 @@ public enum LintRule {
     K26("Brokers are killed before they have shut down"),
     /** A secret or an open listener is exposed. */
     K27("A secret or an unprotected listener is exposed"),
-    /** Services of Compose get in each other's way. */
+    /** Compose services conflict or are misconfigured. */
     K28("Compose services conflict or are misconfigured"),
     /** A property does not exist. */
     K29("A property does not exist"),
-    /** Memory is not enough, or not asked for. */
+    /** Memory is too low, or not requested. */
     K30("Memory is too low, or not requested"),
     /** Two nodes have the same id. */
     K31("Two nodes have the same id"),
     /** There are fewer brokers than replicas. */
     K32("There are fewer brokers than replicas"),
-    /** Several ZooKeepers do not know each other. */
+    /** ZooKeeper servers do not form an ensemble. */
     K33("ZooKeeper servers do not form an ensemble"),
-    /** A value is not of the kind that Kafka expects. */
+    /** A value has the wrong type or format. */
     K34("A value has the wrong type or format");
 
     private final String title;
@@ -82,7 +82,7 @@ public enum LintRule {
         this.title = title;
     }
 
-    /** {@return what it is about; a sentence without its full stop} */
+    /** {@return the title of the rule, as a sentence without a final period} */
     public String title() {
         return title;
     }

@@ -26,8 +26,8 @@ import java.util.OptionalInt;
  *       is then not clean.
  * </ol>
  *
- * <p>Services of one Compose file that name different controllers or ZooKeepers are separate clusters. If each has
- * fewer brokers than its topics need replicas, they were probably meant to be one, which is an error.
+ * <p>Services of one Compose file that name different controllers or ZooKeepers are separate clusters. If each has fewer brokers than its
+ * replication factor, they were probably meant to be one, which is an error.
  *
  * <p>Ports and machines are checked only as far as the files prove a mistake. K05 reports a voter's port that is not in
  * its Service only for a Service that is in the files and not headless. K09 reports an unpublished port of a listener

@@ -1,6 +1,6 @@
 /**
- * Checks Compose files, Kubernetes manifests and properties: {@link io.quorate.deploy.lint.ManifestLint} says what
- * will break at run time. Texts go in, findings come out.
+ * Checks Compose files, Kubernetes manifests and properties: {@link io.quorate.deploy.lint.ManifestLint} reports what will break at run
+ * time. It takes file contents and returns findings.
  */
 @NullMarked
 package io.quorate.deploy.lint;
