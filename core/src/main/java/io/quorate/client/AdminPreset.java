@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-/** Settings for admin clients. Monitoring has a client of its own, so that neither waits for the other. */
+/** Presets for admin clients. Use separate clients for operations and monitoring, so that neither blocks the other. */
 public final class AdminPreset {
     private AdminPreset() {}
 
     /**
-     * Changes things: waits for a slow broker or an election.
+     * Returns settings for administrative changes, with timeouts that allow for a slow broker or an election.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @return the preset, to be changed or built
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder operations(String bootstrapServers, String clientId) {
         return NetworkSettings.preset(ClientRole.ADMIN, ClientGoal.OPERATIONS, bootstrapServers, clientId)
@@ -19,22 +19,22 @@ public final class AdminPreset {
     }
 
     /**
-     * Looks, often: a dead broker holds up a look for 10 s at most.
+     * Returns settings for frequent polling: an unresponsive broker delays a poll by 10 s at most.
      *
-     * @param bootstrapServers {@code host:port} of some brokers, best one in each rack, with commas between
+     * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @return the preset, to be changed or built
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder monitoring(String bootstrapServers, String clientId) {
         return looking(NetworkSettings.preset(ClientRole.ADMIN, ClientGoal.MONITORING, bootstrapServers, clientId));
     }
 
     /**
-     * Looks at the controllers themselves, also while no broker answers. Needs brokers of Kafka 3.7 (KIP-919).
+     * Returns settings for polling the controllers directly, even while no broker responds. Needs Kafka 3.7 (KIP-919).
      *
-     * @param bootstrapControllers {@code host:port} of some controllers, with commas between
+     * @param bootstrapControllers comma-separated {@code host:port} addresses of controllers
      * @param clientId the name in quotas, logs and metrics
-     * @return the preset, to be changed or built
+     * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder monitoringOfControllers(String bootstrapControllers, String clientId) {
         ClientConfig.Builder builder = new ClientConfig.Builder(ClientRole.ADMIN, ClientGoal.MONITORING)

@@ -8,11 +8,11 @@ import io.quorate.result.Finding;
  * A problem with a setting.
  *
  * @param rule the rule's id, as in docs/clients.md
- * @param severity how bad it is
- * @param key the setting; for embedded clients of Streams with its prefix; empty if it is about no single one
- * @param seen the effective value, or what was seen on the cluster; secrets are hidden
- * @param reason what happens because of it
- * @param fix what to do
+ * @param severity the severity
+ * @param key the config key, prefixed for the embedded clients of Streams; empty if the finding is not about a single key
+ * @param seen the effective value, or the observed cluster state; secrets are hidden
+ * @param reason the consequence
+ * @param fix the remedy
  */
 public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String fix)
         implements Finding {

@@ -10,10 +10,10 @@ import java.util.Map;
 /**
  * The result of an audit.
  *
- * @param role what the client does
- * @param goal what it must be good at
- * @param findings everything at once, the worst first
- * @param survival what failures it survives
+ * @param role the kind of client
+ * @param goal the goal that the configuration was audited against
+ * @param findings all findings, the most severe first
+ * @param survival the failures that the client tolerates
  */
 public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> findings, Survival survival) {
     private static final int MOST_KEYS = 5;
@@ -41,7 +41,7 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
     }
 
     /**
-     * Does nothing if there are no errors.
+     * Throws if the report contains errors.
      *
      * @throws ClientAuditException if there are errors; its message lists all of them
      */
@@ -52,7 +52,7 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
     }
 
     /**
-     * Returns everything as text for people, a line for each finding and each failure.
+     * Returns the report as human-readable text, with a line for each finding and each failure scenario.
      *
      * @return the text, which ends with a line break
      */

@@ -4,7 +4,7 @@ package io.quorate.client;
 import io.quorate.error.KafkaOperationException;
 import java.util.stream.Collectors;
 
-/** The settings of a client do not suit its purpose. */
+/** Thrown if the audit of a client configuration found errors. */
 public final class ClientAuditException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

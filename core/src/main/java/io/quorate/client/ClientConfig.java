@@ -67,12 +67,12 @@ public final class ClientConfig {
         return role == ClientRole.STREAMS && StreamsClients.PREFIXES.stream().anyMatch(key::startsWith);
     }
 
-    /** {@return what the client does} */
+    /** {@return the kind of client} */
     public ClientRole role() {
         return role;
     }
 
-    /** {@return what the client must be good at} */
+    /** {@return the goal of the preset} */
     public ClientGoal goal() {
         return goal;
     }
@@ -85,16 +85,16 @@ public final class ClientConfig {
     /**
      * Returns the keys of the preset that were left out because the kafka-clients on the class path do not know them.
      *
-     * @return the keys; empty with the release that Quorate was made for
+     * @return the keys; empty with the kafka-clients version that Quorate targets
      */
     public List<String> leftOut() {
         return leftOut;
     }
 
     /**
-     * Returns the settings as the constructors of Kafka's clients take them.
+     * Returns the settings as a map for the constructors of Kafka's clients.
      *
-     * @return keys and values, which cannot be changed; a secret is a {@link Password}, which does not show itself
+     * @return an unmodifiable map; each secret is a {@link Password}, which masks its value
      */
     public Map<String, Object> asMap() {
         Map<String, Object> map = new LinkedHashMap<>();
@@ -103,9 +103,8 @@ public final class ClientConfig {
     }
 
     /**
-     * Returns the settings under the keys of Spring Boot, such as {@code spring.kafka.producer.properties.acks}. In place of a
-     * secret is a placeholder for an environment variable, such as {@code ${SASL_JAAS_CONFIG}}, to be set where the
-     * application runs.
+     * Returns the settings under the keys of Spring Boot, such as {@code spring.kafka.producer.properties.acks}. Each secret is replaced by
+     * a placeholder for an environment variable, such as {@code ${SASL_JAAS_CONFIG}}, to be set where the application runs.
      *
      * @return keys and values, in alphabetical order
      */
@@ -121,7 +120,7 @@ public final class ClientConfig {
     }
 
     /**
-     * Returns a table of the settings with the client's defaults, reasons and sources, and what the audit says.
+     * Returns a table of the settings with the client's defaults, reasons and sources, and the audit report.
      *
      * @return text, which ends with a line break
      */
@@ -144,9 +143,9 @@ public final class ClientConfig {
     }
 
     /**
-     * Audits the settings for the preset's goal, and the cluster's side if the builder was given the cluster.
+     * Audits the settings against the preset's goal, and also the cluster state if one was passed to the builder.
      *
-     * @return what was found; an untouched preset has no errors
+     * @return the report; an unmodified preset has no errors
      */
     public AuditReport audit() {
         ClientAudit.Builder audit = ClientAudit.builder(role).goal(goal);
@@ -161,7 +160,7 @@ public final class ClientConfig {
         return role.lowerCase() + " for " + goal + " " + settings;
     }
 
-    /** Adds to a preset. Not thread-safe. */
+    /** Customizes a preset and builds a {@link ClientConfig}. Not thread-safe. */
     @CanIgnoreReturnValue
     public static final class Builder {
         private static final String CALLER = "the caller";
@@ -188,7 +187,7 @@ public final class ClientConfig {
         }
 
         /**
-         * Sets one setting. It wins over the preset, and is audited. If not set, the preset's value.
+         * Sets a config, which overrides the preset and is audited. If not set, the preset's value applies.
          *
          * @param key Kafka's key
          * @param value its value
@@ -207,9 +206,9 @@ public final class ClientConfig {
         }
 
         /**
-         * Sets how the client encrypts and logs in. If not set, plaintext, and nobody.
+         * Sets the encryption and authentication settings. If not set, the client uses PLAINTEXT without authentication.
          *
-         * @param security the security
+         * @param security the security settings
          * @return this builder
          */
         public Builder security(ClientSecurity security) {
@@ -219,9 +218,9 @@ public final class ClientConfig {
         }
 
         /**
-         * Sets what is between the client and the brokers. If not set, {@link ClientNetwork#DATA_CENTER}.
+         * Sets the kind of network between the client and the brokers. If not set, {@link ClientNetwork#DATA_CENTER}.
          *
-         * @param between what is between
+         * @param between the kind of network
          * @return this builder
          */
         public Builder network(ClientNetwork between) {
@@ -230,8 +229,8 @@ public final class ClientConfig {
         }
 
         /**
-         * Sets the cluster. A consumer then uses {@code group.protocol=consumer} if the brokers have finalized {@code
-         * group.version}, and the cluster's side is audited. If not set, {@code group.protocol=classic}, and only the client is.
+         * Sets the cluster. A consumer then uses {@code group.protocol=consumer} if the brokers have finalized {@code group.version}, and
+         * the cluster is audited too. If not set, it uses {@code group.protocol=classic}, and only the client is audited.
          *
          * @param state the cluster as it was observed
          * @return this builder

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The clients that are configured in a file, each with the settings that it really gets. Reads
+ * The clients that are configured in a file, each with its effective settings. Reads
  * <ul>
  *   <li>files for Kafka's own clients and tools ({@code .properties});
  *   <li>those of Spring Boot ({@code application.yml}, {@code .properties}) and variables such as {@code
@@ -54,10 +54,10 @@ public final class ClientConfigFile {
     /**
      * Reads one file alone, without profiles.
      *
-     * @param file in UTF-8 or UTF-16; properties also in ISO-8859-1
+     * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
      * @return its clients
      * @throws UncheckedIOException if it cannot be read
-     * @throws IllegalArgumentException if it is in no form that is read here, or holds no settings of clients
+     * @throws IllegalArgumentException if it has an unsupported format, or holds no client settings
      */
     public static ClientConfigFile read(Path file) {
         try {
@@ -68,14 +68,14 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Reads a file as Spring Boot and Quarkus do: with those beside it that have the same name and another extension, or the
-     * name of a profile behind it, as {@code application-prod.yml}.
+     * Reads a file as Spring Boot and Quarkus do: together with sibling files that have the same name and another extension or a profile
+     * suffix, such as {@code application-prod.yml}.
      *
-     * @param file in UTF-8 or UTF-16; properties also in ISO-8859-1
-     * @param profiles what the application is started with, in this order; if there are none, those that the files name
+     * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
+     * @param profiles the active profiles, in order; if empty, those that the files activate
      * @return the clients
      * @throws UncheckedIOException if a file cannot be read
-     * @throws IllegalArgumentException if one is in no form that is read here, or none holds settings of clients
+     * @throws IllegalArgumentException if one has an unsupported format, or none holds client settings
      */
     public static ClientConfigFile read(Path file, List<String> profiles) {
         return read(file, profiles, Map.of());
@@ -84,12 +84,12 @@ public final class ClientConfigFile {
     /**
      * Reads a file as {@link #read(Path, List)} does, for an application with variables in its environment.
      *
-     * @param file in UTF-8 or UTF-16; properties also in ISO-8859-1
-     * @param profiles what the application is started with, in this order; if there are none, those that the files name
-     * @param variables what is in its environment, such as {@code SPRING_KAFKA_BOOTSTRAP_SERVERS}
+     * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
+     * @param profiles the active profiles, in order; if empty, those that the files activate
+     * @param variables the environment variables, such as {@code SPRING_KAFKA_BOOTSTRAP_SERVERS}
      * @return the clients
      * @throws UncheckedIOException if a file cannot be read
-     * @throws IllegalArgumentException if one is in no form that is read here, or none holds settings of clients
+     * @throws IllegalArgumentException if one has an unsupported format, or none holds client settings
      */
     public static ClientConfigFile read(Path file, List<String> profiles, Map<String, String> variables) {
         List<String> active = profiles.isEmpty() ? SpringVariables.profiles(variables) : profiles;
@@ -101,12 +101,12 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Reads variables of an environment, a line each, as Docker and shells take them.
+     * Reads a file of environment variables, one per line, in the format that Docker and shells accept.
      *
-     * @param file in UTF-8 or UTF-16
+     * @param file a file in UTF-8 or UTF-16
      * @return the variables for {@link #read(Path, List, Map)}
      * @throws UncheckedIOException if it cannot be read
-     * @throws IllegalArgumentException if a line is no {@code NAME=value}
+     * @throws IllegalArgumentException if a line is not of the form {@code NAME=value}
      */
     public static Map<String, String> readVariables(Path file) {
         try {
@@ -132,7 +132,7 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Parses what stands in a properties file.
+     * Parses the content of a properties file.
      *
      * @param content text in the format of {@link java.util.Properties}
      * @return its clients
@@ -144,7 +144,7 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Returns whether the file is one of a Spring Boot application.
+     * Returns whether the file configures a Spring Boot application.
      *
      * @return whether there are keys that begin with {@code spring.kafka.}
      */
@@ -153,8 +153,8 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Returns the clients that the file is for: those of the application that have settings of their own, or the one whose keys
-     * are there.
+     * Returns the client roles that the file configures: those for which an application has specific settings or, for a plain client file,
+     * the role that its keys imply.
      *
      * @return the roles; empty if the keys fit any client, or several
      */
@@ -162,15 +162,15 @@ public final class ClientConfigFile {
         return clients.roles();
     }
 
-    /** {@return the clients that the file is for; empty if the keys fit any client, or several} */
+    /** {@return the clients that the file configures; empty if the keys fit any client, or several} */
     public List<ConfiguredClient> clients() {
         return roles().stream().flatMap(role -> clients(role).stream()).toList();
     }
 
     /**
-     * Returns the clients of one role. A file for Kafka's own clients is taken for one of this role.
+     * Returns the clients of one role. A plain Kafka client file is assumed to configure a client of this role.
      *
-     * @param role what the clients do
+     * @param role the kind of client
      * @return the clients; empty if the file has none
      */
     public List<ConfiguredClient> clients(ClientRole role) {
@@ -178,10 +178,10 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Returns the settings of a client. Where there may be several of a role, {@link #clients(ClientRole)} has them all.
+     * Returns the settings of the first client with a role. Use {@link #clients(ClientRole)} if there may be several.
      *
-     * @param role which one
-     * @return the settings of the first under Kafka's names; secrets are in it; empty if the file has none for it
+     * @param role the kind of client
+     * @return the settings by Kafka config key, including secrets; empty if the file has no such client
      */
     public Map<String, Object> config(ClientRole role) {
         boolean isThere = clients instanceof PlainClients || roles().contains(role);

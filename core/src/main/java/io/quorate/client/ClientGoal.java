@@ -2,24 +2,24 @@
 package io.quorate.client;
 
 /**
- * What matters most for a client. What is right for one goal is wrong for another, so the audit asks.
+ * The goal that a client is tuned for. The audit needs it because a setting can be right for one goal and wrong for another.
  *
  * <p>Later releases may add constants.
  */
 public enum ClientGoal {
-    /** Nobody has said. Only what is wrong for every goal is an error. */
+    /** No goal was specified. Only settings that are wrong for every goal are errors. */
     UNSTATED,
-    /** What was acknowledged is kept; what was read is processed at least once. */
+    /** Acknowledged records are not lost, and consumed records are processed at least once. */
     ZERO_LOSS,
-    /** Transactions: processed exactly once. */
+    /** Records are processed exactly once, using transactions. */
     EXACTLY_ONCE,
-    /** Answers soon, and gives up soon. */
+    /** The client favors low latency and fails fast. */
     LOW_LATENCY,
-    /** Much data. */
+    /** The client favors high throughput. */
     HIGH_THROUGHPUT,
-    /** An admin client that changes things. */
+    /** An admin client that changes the cluster. */
     OPERATIONS,
-    /** An admin client that only looks, often. */
+    /** A read-only admin client that polls frequently. */
     MONITORING;
 
     boolean forbidsLoss() {

@@ -2,12 +2,12 @@
 package io.quorate.client;
 
 /**
- * What is between a client and the brokers.
+ * The kind of network between a client and the brokers.
  *
  * <p>Later releases may add constants.
  */
 public enum ClientNetwork {
-    /** Nothing that drops idle connections, and brokers that keep their addresses. */
+    /** Idle connections are not dropped, and broker addresses are stable. */
     DATA_CENTER,
     /** Load balancers or gateways that drop connections that are idle for a few minutes. */
     CLOUD,

@@ -13,12 +13,12 @@ public enum ClientRole {
     PRODUCER,
     /** Reads records. */
     CONSUMER,
-    /** Looks after the cluster. */
+    /** Administers the cluster. */
     ADMIN,
-    /** An application of Kafka Streams: it has clients of all kinds. */
+    /** A Kafka Streams application, which embeds producers, consumers and an admin client. */
     STREAMS;
 
-    /** {@return the name in lower case, as it stands in Spring's keys} */
+    /** {@return the name in lower case, as used in Spring's keys} */
     public String lowerCase() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -9,10 +9,9 @@ import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
 /**
- * How a client encrypts, and how it proves who it is. Everything is over TLS unless {@link #withoutTls()} says
- * otherwise, and brokers must have their names in their certificates.
+ * The encryption and authentication settings of a client. TLS with hostname verification is enabled unless {@link #withoutTls()} is called.
  *
- * <p>Secrets are taken and kept as Kafka's {@link Password}, which never shows itself. Immutable and thread-safe.
+ * <p>Secrets are taken and kept as Kafka's {@link Password}, which masks its value. Immutable and thread-safe.
  *
  * <p>For MSK with IAM, call {@code sasl} with {@code AWS_MSK_IAM} and the JAAS text
  * {@code software.amazon.msk.auth.iam.IAMLoginModule required;}, and set {@code IAMClientCallbackHandler} of
@@ -37,7 +36,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Encrypts, and says nothing about itself. Trusts what the JDK trusts, unless {@link #trusting} follows.
+     * Uses TLS without client authentication. The JDK's default trust store applies unless {@link #trusting} is called.
      *
      * @return the settings
      */
@@ -49,7 +48,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Encrypts, and presents a certificate.
+     * Uses mutual TLS: the client authenticates with a certificate.
      *
      * @param keyStore a private key with its certificates
      * @return the settings
@@ -60,7 +59,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Logs in with SCRAM-SHA-512.
+     * Authenticates with SCRAM-SHA-512.
      *
      * @param user the user
      * @param password the password
@@ -71,7 +70,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Logs in with SCRAM-SHA-256.
+     * Authenticates with SCRAM-SHA-256.
      *
      * @param user the user
      * @param password the password
@@ -82,7 +81,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Logs in with PLAIN: the brokers get the password itself.
+     * Authenticates with PLAIN: the brokers get the password itself.
      *
      * @param user the user
      * @param password the password
@@ -93,14 +92,14 @@ public final class ClientSecurity {
     }
 
     /**
-     * Logs in with a token that it gets from an identity provider by the grant {@code client_credentials}. Since Kafka 4.0 the
-     * JVM must be started with {@code -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=} and this address. Kafka's client reads
-     * the answer with Jackson, which it does not bring: put {@code com.fasterxml.jackson.core:jackson-databind} on the class
-     * path. Clients before 4.1 need {@code org.bitbucket.b_c:jose4j} too.
+     * Authenticates with a token from an identity provider, using the {@code client_credentials} grant. Since Kafka 4.0 the JVM must be
+     * started with {@code -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=} and this address. Kafka's client parses the response with
+     * Jackson, which it does not bundle: put {@code com.fasterxml.jackson.core:jackson-databind} on the class path. Clients before 4.1 need
+     * {@code org.bitbucket.b_c:jose4j} too.
      *
-     * @param tokenEndpoint where tokens are given out
-     * @param clientId who asks
-     * @param clientSecret the secret of who asks
+     * @param tokenEndpoint the URL of the token endpoint
+     * @param clientId the OAuth client id
+     * @param clientSecret the OAuth client secret
      * @return the settings
      */
     public static ClientSecurity oauthBearer(URI tokenEndpoint, String clientId, Password clientSecret) {
@@ -117,7 +116,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Logs in with any SASL mechanism. For Amazon MSK with IAM, with {@code aws-msk-iam-auth} on the class path:
+     * Authenticates with any SASL mechanism. For Amazon MSK with IAM, with {@code aws-msk-iam-auth} on the class path:
      *
      * <pre>
      * ClientSecurity.sasl("AWS_MSK_IAM", new Password("software.amazon.msk.auth.iam.IAMLoginModule required;"))
@@ -160,7 +159,7 @@ public final class ClientSecurity {
      * mechanism {@code AWS_MSK_IAM} needs one.
      *
      * @param handler a public class with a public constructor without arguments; Kafka creates the instances
-     * @return the settings with it
+     * @return a copy with the handler
      * @throws IllegalStateException if these settings do not use SASL
      */
     public ClientSecurity clientCallbackHandler(Class<? extends AuthenticateCallbackHandler> handler) {
@@ -172,7 +171,7 @@ public final class ClientSecurity {
      * from a cloud's workload identity. It replaces the handler of {@link #oauthBearer}.
      *
      * @param handler a public class with a public constructor without arguments; Kafka creates the instances
-     * @return the settings with it
+     * @return a copy with the handler
      * @throws IllegalStateException if these settings do not use SASL
      */
     public ClientSecurity loginCallbackHandler(Class<? extends AuthenticateCallbackHandler> handler) {
@@ -191,7 +190,7 @@ public final class ClientSecurity {
      * Trusts these certificates and no others.
      *
      * @param trustStore certificates
-     * @return the settings with it
+     * @return a copy with the trust store
      * @throws IllegalArgumentException if there is only a private key in it, or TLS was turned off
      */
     public ClientSecurity trusting(TlsStore trustStore) {
@@ -202,11 +201,11 @@ public final class ClientSecurity {
     }
 
     /**
-     * Turns TLS off: everything can be read on the way, with PLAIN the password too. For tests and networks that encrypt by
-     * themselves.
+     * Disables TLS, so all traffic is sent in clear text, including the password with PLAIN. Intended for tests and for networks that
+     * provide their own encryption.
      *
      * @return the settings without TLS
-     * @throws IllegalStateException if nothing but TLS was asked for
+     * @throws IllegalStateException if these settings do not use SASL
      */
     public ClientSecurity withoutTls() {
         if (!sasl) {
@@ -219,11 +218,7 @@ public final class ClientSecurity {
         return new ClientSecurity(true, rest);
     }
 
-    /**
-     * Returns the settings of Kafka's clients.
-     *
-     * @return keys and values; secrets are a {@link Password}
-     */
+    /** {@return the Kafka client configs, in which each secret is a {@link Password}} */
     public Map<String, Object> settings() {
         return settings;
     }

@@ -66,32 +66,28 @@ public final class ConfiguredClient {
         return new ConfiguredClient(this, all, ofOthers);
     }
 
-    /**
-     * Returns what the file calls the client.
-     *
-     * @return its name, such as {@code spring.kafka.producer}
-     */
+    /** {@return the name of the client in the file, such as {@code spring.kafka.producer}} */
     public String name() {
         return name;
     }
 
-    /** {@return what the client does} */
+    /** {@return the kind of client} */
     public ClientRole role() {
         return role;
     }
 
     /**
-     * Returns the settings that the client gets, with those of its framework.
+     * Returns the effective settings of the client, including those that its framework adds.
      *
-     * @return the settings under Kafka's names; secrets are in it
+     * @return the settings by Kafka config key, including secrets
      */
     public Map<String, Object> config() {
         return config;
     }
 
     /**
-     * Returns what is wrong with the file itself: settings that this client does not get, values that keep the application from
-     * starting, what was not looked at.
+     * Returns the problems in the file itself: settings that never reach this client, values that prevent the application from starting,
+     * and parts that were not checked.
      *
      * @return the findings
      */
@@ -112,7 +108,7 @@ public final class ConfiguredClient {
         return all;
     }
 
-    /** Leaves out the settings, which may be secrets. */
+    /** Returns only the name, because the settings may contain secrets. */
     @Override
     public String toString() {
         return name;

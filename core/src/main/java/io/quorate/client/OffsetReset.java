@@ -4,8 +4,8 @@ package io.quorate.client;
 import java.time.Duration;
 
 /**
- * Where a consumer starts if its group has no committed offset, or one that is out of range. There is no good default:
- * {@code latest} skips what was written before, {@code earliest} reads everything again.
+ * Where a consumer starts if its group has no committed offset, or one that is out of range. There is no good default: {@code latest} skips
+ * existing records, {@code earliest} reads everything again.
  */
 public final class OffsetReset {
     private final String value;
@@ -15,37 +15,37 @@ public final class OffsetReset {
     }
 
     /**
-     * Begins with the oldest record that is kept: nothing is skipped, everything may come again.
+     * Starts at the earliest retained record: nothing is skipped, but all records may be reprocessed.
      *
-     * @return the choice
+     * @return the reset strategy
      */
     public static OffsetReset earliest() {
         return new OffsetReset("earliest");
     }
 
     /**
-     * Begins with the next record that is written: what was written before is skipped.
+     * Starts at the end of the log: existing records are skipped.
      *
-     * @return the choice
+     * @return the reset strategy
      */
     public static OffsetReset latest() {
         return new OffsetReset("latest");
     }
 
     /**
-     * Throws, so that somebody decides.
+     * Makes the consumer throw an exception instead of resetting its position.
      *
-     * @return the choice
+     * @return the reset strategy
      */
     public static OffsetReset none() {
         return new OffsetReset("none");
     }
 
     /**
-     * Begins so long ago. Needs kafka-clients 4.0 (KIP-1106).
+     * Starts at the given duration before the current time. Needs kafka-clients 4.0 (KIP-1106).
      *
      * @param ago how long ago; not negative
-     * @return the choice
+     * @return the reset strategy
      * @throws IllegalArgumentException if it is negative
      */
     public static OffsetReset byDuration(Duration ago) {

@@ -2,15 +2,15 @@
 package io.quorate.client;
 
 /**
- * One setting of a client, and why it is there.
+ * One client setting and its rationale.
  *
  * @param key Kafka's key
- * @param value its value; a secret is a {@code Password}, which hides itself
- * @param reason what it is for
+ * @param value its value; a secret is a {@code Password}, which masks its value
+ * @param reason the rationale
  * @param source where the value comes from: a KIP, a vendor's guide, our measurement, the caller
  */
 public record Setting(String key, Object value, String reason, String source) {
-    /** {@return the value for people; or that it is hidden} */
+    /** {@return the value for display, or a placeholder if it is secret} */
     public String shownValue() {
         return Secrets.shown(key, value);
     }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-/** How bad a finding is. */
+/** The severity of a finding. */
 public enum Severity {
-    /** The client will not start, or will lose data or stand still when a broker is lost. */
+    /** The client will not start, or will lose data or stall when a broker is lost. */
     ERROR,
-    /** It will go wrong one day. */
+    /** The setting will eventually cause a problem. */
     WARNING,
-    /** Good to know. */
+    /** Informational only. */
     INFO
 }

@@ -13,8 +13,8 @@ import java.util.List;
  * for Streams with {@code exactly_once_v2}, and nothing for {@code retries} of 0 or 1. It holds for records in the
  * buffer: when {@code buffer.memory} is full, {@code send} blocks, and fails after {@code max.block.ms}.
  *
- * @param survives what it survives, a sentence each
- * @param suffers what it does not survive or what the survival depends on, a sentence each
+ * @param survives the failures that the client tolerates, one sentence each
+ * @param suffers the failures that it does not tolerate, or tolerates only under conditions, one sentence each
  */
 public record Survival(List<String> survives, List<String> suffers) {
     /** Copies the lists. */

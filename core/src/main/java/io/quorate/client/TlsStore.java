@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.config.types.Password;
 
-/** Certificates, and maybe a private key, for TLS. Immutable; what is secret in it is never shown. */
+/** A TLS trust store or key store: certificates and, optionally, a private key. Immutable; secrets are never printed. */
 public final class TlsStore {
     private static final String PEM = "PEM";
 
@@ -21,7 +21,7 @@ public final class TlsStore {
     }
 
     /**
-     * Certificates as text, to trust.
+     * Returns a trust store from PEM text.
      *
      * @param certificates one or more certificates in PEM
      * @return the store
@@ -33,9 +33,9 @@ public final class TlsStore {
     }
 
     /**
-     * A file of certificates in PEM, to trust, or of a private key (PKCS #8, not encrypted) and its certificates, to present.
+     * Returns a store from a PEM file: either trusted certificates, or an unencrypted PKCS #8 private key and its certificate chain.
      *
-     * @param file the file, at its place where the client runs
+     * @param file the path of the file on the client's host
      * @return the store
      */
     public static TlsStore pemFile(Path file) {
@@ -43,7 +43,7 @@ public final class TlsStore {
     }
 
     /**
-     * A private key and its certificates as text, to present.
+     * Returns a key store from a private key and its certificate chain, as PEM text.
      *
      * @param key the key in PEM (PKCS #8), not encrypted
      * @param certificateChain its certificate and those that signed it, in PEM
@@ -59,10 +59,10 @@ public final class TlsStore {
     }
 
     /**
-     * A key store or trust store of Java. Its type is told by its name: {@code .p12} and {@code .pfx} are PKCS12, others JKS.
+     * Returns a Java key store or trust store. The extension determines its type: {@code .p12} and {@code .pfx} are PKCS12, others JKS.
      *
-     * @param file the file, at its place where the client runs
-     * @param password of the store and of the key in it
+     * @param file the path of the file on the client's host
+     * @param password the password of the store and of the key in it
      * @return the store
      */
     public static TlsStore javaStore(Path file, Password password) {
