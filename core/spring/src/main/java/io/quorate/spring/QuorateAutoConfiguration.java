@@ -14,9 +14,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
 /**
- * Checks topics at the start of an application that has spring-kafka. {@code quorate.enabled=false} turns all of Quorate off.
+ * Checks topics at startup in an application that uses spring-kafka. {@code quorate.enabled=false} turns all of Quorate off.
  *
- * <p>Classes that may be absent are named by strings: where annotations have class literals, Spring 7 needs the classes.
+ * <p>Classes that may be absent are referenced by name, because Spring 7 needs every class that an annotation has as a class literal.
  */
 @AutoConfiguration(
         afterName = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Quorate in Spring Boot 3.5 and 4: topics of {@code application.yml} are checked before anybody sends or receives. What it does is
- * set by properties ({@code quorate.*}, see {@code docs/spring-boot.md}); nothing here is called by applications.
+ * Spring Boot 3.5 and 4 integration: topics declared in {@code application.yml} are checked before any client produces or consumes. It is
+ * configured through {@code quorate.*} properties (see {@code docs/spring-boot.md}); applications do not call this package.
  */
 @NullMarked
 package io.quorate.spring;
