@@ -241,8 +241,8 @@ public final class Upgrades {
     }
 
     /**
-     * Resumes the start, finalization or rollback that the journal has as unfinished, with the plan that it stores. That includes a run
-     * that was blocked or aborted, so a standby should check {@link #status()} first. It never begins a finalization.
+     * Resumes the start, finalization or rollback that the journal records as unfinished, using the stored plan. That includes a run that
+     * was blocked or aborted, so a standby should check {@link #status()} first. It never begins a finalization.
      *
      * @param secrets the secrets of the plan's config changes, which the journal does not store
      * @return the run, with the same id; empty if there is none

@@ -7,8 +7,8 @@ import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 
 /**
- * Restarts every node of a cluster without changing its version: for another configuration, another JVM, another
- * machine image. It is an upgrade without a target: the same gates, journal and resumption.
+ * Restarts every node of a cluster without changing its version, for example to apply a new configuration, JVM or machine image. It uses
+ * the same safety checks, journal and crash recovery as an upgrade.
  */
 public final class RollingRestart {
     private final RollingUpgradeCoordinator coordinator;
@@ -20,7 +20,7 @@ public final class RollingRestart {
     /**
      * Returns a rolling restart.
      *
-     * @param coordinator who carries it out
+     * @param coordinator the coordinator that runs the restart
      * @return the restart
      */
     public static RollingRestart using(RollingUpgradeCoordinator coordinator) {
@@ -28,14 +28,14 @@ public final class RollingRestart {
     }
 
     /**
-     * Plans and begins, or resumes after a crash.
+     * Plans and starts the restart, or resumes it after a crash.
      *
-     * @param survey the cluster as it was just seen
-     * @param request what is wanted, from {@link UpgradeRequest#restart()}
-     * @return the run, which continues in a thread of its own
+     * @param survey a fresh observation of the cluster
+     * @param request the restart request, from {@link UpgradeRequest#restart()}
+     * @return the run, which continues in a background thread
      * @throws IllegalArgumentException if the request has a target release
      * @throws UpgradeRefusedException if its preflight failed, or another run is not finished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator is at work
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution start(UpgradeSurvey survey, UpgradeRequest request) {
         if (request.target().isPresent()) {

@@ -5,7 +5,7 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 
-/** An upgrade did not finish in the time that the caller wanted to wait. It continues. */
+/** Thrown when an upgrade does not finish within the caller's timeout. The upgrade keeps running. */
 public final class StillRunningException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

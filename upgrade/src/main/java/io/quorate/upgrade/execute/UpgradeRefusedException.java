@@ -31,7 +31,7 @@ public final class UpgradeRefusedException extends KafkaOperationException {
         this.reasons = new ArrayList<>(reasons);
     }
 
-    /** {@return why not; a sentence or more for each reason} */
+    /** {@return the reasons for the refusal, each one or more sentences} */
     public List<String> reasons() {
         return List.copyOf(reasons);
     }

@@ -67,7 +67,7 @@ public final class UpgradeStatus {
         return plan;
     }
 
-    /** {@return what the latest call was for: {@code ROLLING}, {@code FINALIZING} or {@code ROLLING_BACK}} */
+    /** {@return the phase of the latest call: {@code ROLLING}, {@code FINALIZING} or {@code ROLLING_BACK}} */
     public RunPhase phase() {
         return phase;
     }

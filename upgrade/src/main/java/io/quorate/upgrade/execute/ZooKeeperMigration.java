@@ -137,7 +137,7 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Repeats the call that the journal has as unfinished, with a new plan for this migration's request. It never begins a finalization.
+     * Resumes the journal's unfinished call, with a new plan for this migration's request. It never begins a finalization.
      *
      * @return the run, with the same id; empty if there is none
      * @throws UpgradeRefusedException if the unfinished run is not of this migration

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Carries out upgrade plans, one node after the other. This package changes clusters.
- */
+/** Executes upgrade plans node by node. This package modifies clusters. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.upgrade.execute;

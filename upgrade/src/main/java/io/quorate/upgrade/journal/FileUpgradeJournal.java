@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A journal in a directory: a directory for each cluster, in it a file with a line for each record, which has a number and a
- * checksum. What is written is forced to the disk before a step is taken. A last line that a crash has cut off is not a
- * record, and is removed by the next owner; any other damage is an error.
+ * A file-based journal. Each cluster has a subdirectory with a file that holds one numbered, checksummed record per line. Each record is
+ * flushed to disk before its step is taken. A last line truncated by a crash is ignored, and the next owner removes it; any other
+ * corruption is an error.
  *
- * <p>A lock on the file {@code lock} makes one process at a time the owner of a cluster's journal; it ends with the process,
- * however that ends. The file {@code token} counts the owners. The directory must be on a disk of this machine, or on a file
- * system whose locks can be relied on.
+ * <p>A lock on the file {@code lock} ensures that one process at a time owns a cluster's journal. The lock is released however the process
+ * exits. The file {@code token} holds a counter that each new owner increments. The directory must be on a local disk, or on a file system
+ * with reliable locking.
  *
  * <p>Thread-safe. A second owner is refused.
  */
@@ -28,7 +28,7 @@ public final class FileUpgradeJournal implements UpgradeJournal {
     /**
      * Returns the journal in a directory.
      *
-     * @param directory where it is, or should be; it is created when the journal is opened
+     * @param directory the journal directory; created if necessary when the journal is opened
      * @return the journal
      */
     public static FileUpgradeJournal in(Path directory) {

@@ -8,12 +8,12 @@ public interface JournalSession extends AutoCloseable {
     /**
      * Returns the owner's fencing token.
      *
-     * @return 1 or more, higher than that of every owner before
+     * @return the token; at least 1, and higher than that of every previous owner
      */
     long token();
 
     /**
-     * Reads what is written, by earlier owners and by this one.
+     * Reads all records, including those of previous owners.
      *
      * @return the records in the order in which they were written
      * @throws JournalException if they cannot be read, or are damaged
@@ -21,17 +21,15 @@ public interface JournalSession extends AutoCloseable {
     List<UpgradeRecord> read();
 
     /**
-     * Writes a record. It is durable when this returns. If it throws, or the process ends in it, the record is there whole or
-     * not at all.
+     * Appends a record, which is durable when this method returns. The write is atomic, even if it throws or the process dies.
      *
-     * @param record what to write
-     * @throws JournalOwnershipException if somebody else has become the owner: touch nothing more
-     * @throws JournalException if it could not be written, or it is not known whether it was: do not take the step that it
-     *     announces
+     * @param record the record to append
+     * @throws JournalOwnershipException if another coordinator has taken ownership; the caller must make no further changes
+     * @throws JournalException if the write failed or its outcome is unknown; the caller must not take the step that the record describes
      */
     void append(UpgradeRecord record);
 
-    /** Gives the ownership back. What is written stays. Does nothing the second time. */
+    /** Releases ownership and keeps the records. Idempotent. */
     @Override
     void close();
 }

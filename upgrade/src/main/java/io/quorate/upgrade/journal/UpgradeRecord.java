@@ -8,32 +8,32 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * One entry of a journal. What its values mean is the coordinator's business; a journal keeps them as they are.
+ * A journal entry. Only the coordinator interprets its values; a journal stores them unchanged.
  *
  * @param at when it was written
- * @param kind what it says
- * @param values names and values, both any text
+ * @param kind the record type
+ * @param values arbitrary key-value pairs
  */
 public record UpgradeRecord(Instant at, Kind kind, Map<String, String> values) {
-    /** What a record says. */
+    /** The record type. */
     public enum Kind {
-        /** A run begins: which plan, on which cluster. */
+        /** The start of a run, with its plan and cluster. */
         RUN_BEGUN,
-        /** A part of what the cluster was like before. */
+        /** Part of the cluster's state before the run. */
         BASELINE,
-        /** Somebody decided to continue although a check failed. */
+        /** A decision to override a failed check. */
         OVERRIDE,
-        /** The run is at something else now. */
+        /** A transition to another phase. */
         PHASE,
-        /** Something is going to be done, perhaps. */
+        /** An action that is about to be attempted. */
         INTENT,
-        /** It is done, for certain. */
+        /** Confirmation that an action completed. */
         RESULT,
-        /** What the gate said before a stop. */
+        /** The result of the safety check before a node is stopped. */
         GATE,
-        /** Somebody approved. */
+        /** An approval to continue. */
         APPROVAL,
-        /** A part of the run ended, and how. */
+        /** The end of a part of the run, with its outcome. */
         ENDED
     }
 
@@ -48,7 +48,7 @@ public record UpgradeRecord(Instant at, Kind kind, Map<String, String> values) {
      * Returns a value.
      *
      * @param name its name
-     * @return the value, or an empty text if there is none
+     * @return the value, or an empty string if absent
      */
     public String value(String name) {
         return values.getOrDefault(name, "");

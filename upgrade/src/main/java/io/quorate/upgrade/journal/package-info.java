@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Remembers what an upgrade needs after a crash: each step is written down before it begins, in a place outside the
- * cluster.
- */
+/** The write-ahead journal that lets an upgrade resume after a crash. Each step is recorded outside the cluster before it begins. */
 @NullMarked
 package io.quorate.upgrade.journal;
 

@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes plans as JSON and reads them again: UTF-8, and the same bytes for the same plan. Streams are not closed.
+ * Serializes upgrade plans to and from UTF-8 JSON. The same plan always produces the same bytes. Streams are not closed.
  *
- * <p>The JSON holds everything except the secrets of a config change, which {@link #read(InputStream, Map)} takes from the caller.
- * Checksums refuse a plan that was edited; it may be reformatted.
- * A run checks the preconditions of a saved plan again before it stops the first node.
+ * <p>The JSON holds everything except the secrets of a config change, which {@link #read(InputStream, Map)} takes from the caller. An
+ * edited plan fails its checksums and is rejected; reformatting is allowed. A run checks the preconditions of a saved plan again before it
+ * stops the first node.
  */
 public final class UpgradePlanJson {
     /** Rises when a reader of the older form could not read the newer one. */
@@ -44,7 +44,7 @@ public final class UpgradePlanJson {
      * Writes a plan.
      *
      * @param plan the plan
-     * @param out where to; it is flushed
+     * @param out the stream to write to; it is flushed
      * @throws IOException if it cannot be written
      */
     public static void write(UpgradePlan plan, OutputStream out) throws IOException {
@@ -57,9 +57,9 @@ public final class UpgradePlanJson {
     /**
      * Reads a plan. If it sets secrets, it can be described, finalized and rolled back, but not started.
      *
-     * @param in where from; one document
+     * @param in a stream that contains one JSON document
      * @return the plan
-     * @throws UpgradePlanJsonException if it is not a plan, with the place and what belongs there
+     * @throws UpgradePlanJsonException if the input is not a valid plan; the message gives the location and what was expected
      * @throws IOException if it cannot be read
      */
     public static UpgradePlan read(InputStream in) throws IOException {
@@ -69,7 +69,7 @@ public final class UpgradePlanJson {
     /**
      * Reads a plan whose config change has secrets.
      *
-     * @param in where from; one document
+     * @param in a stream that contains one JSON document
      * @param secrets the value of each setting that the JSON shows as {@code [hidden]}; other entries are ignored. The key of a
      *     change for one node or role has its id or name as a prefix: {@code 2/ssl.key.password}, {@code broker/ssl.key.password}
      * @return the plan

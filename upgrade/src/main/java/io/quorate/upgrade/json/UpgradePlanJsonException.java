@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.json;
 
-/** A text is not the JSON form of an upgrade plan. Its message names the place, and what belongs there. */
+/** Thrown when the input is not a valid JSON upgrade plan. The message gives the location of the error and what was expected. */
 public final class UpgradePlanJsonException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Upgrade plans as JSON: to keep, compare or approve them, and to carry them out later.
- */
+/** JSON serialization of upgrade plans, so that they can be stored, compared, approved and executed later. */
 @NullMarked
 package io.quorate.upgrade.json;
 

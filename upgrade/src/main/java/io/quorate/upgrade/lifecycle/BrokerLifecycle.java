@@ -19,7 +19,8 @@ import java.util.Set;
  * coordinator does that first. Methods that change a node must reject a {@link Fence} with a lower token than an earlier one ({@link
  * FenceGuard} does this within one process).
  *
- * <p>The default methods are optional. Those that read return a gap; each documents what the coordinator does without the value.
+ * <p>The default methods are optional. By default, read methods report their value as unavailable; each documents what the coordinator does
+ * without the value.
  *
  * <p>Implementations must be thread-safe: the nodes of a wave are handled concurrently, and a call must not block calls for other nodes.
  */
@@ -112,7 +113,7 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Checks what the set-up of the node's host prevents. Changes nothing.
+     * Checks the node's host for restrictions on restarts and config changes. Changes nothing.
      *
      * @param nodeId the node id
      * @return the limits; by default none. If unavailable, the plan warns

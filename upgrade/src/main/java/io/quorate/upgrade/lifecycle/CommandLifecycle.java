@@ -24,34 +24,34 @@ import java.util.stream.Stream;
  * Stops, updates and starts nodes by running commands. {@link #overSsh} calls the script {@code quorate-node} on each host; see
  * docs/upgrades/hosts.md. {@link #builder} takes commands of your own.
  *
- * <p>Each command is an argument list; no shell reads it on this side. These names are filled in: {@code {node}}, {@code {host}} and,
- * where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}. A
+ * <p>Each command is an argument list; no local shell interprets it. These placeholders are substituted: {@code {node}}, {@code {host}}
+ * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}. A
  * value that is not one shell-safe word fails the call.
  *
- * <p>What a command has to do (exit code 0: done; 75: refused because a higher token was seen, with the owner as
- * {@code runId/token} in the last line that it prints; any other: failed):
+ * <p>A command exits with 0 on success, or with 75 if it was fenced by a higher token, in which case its last output line names the owner
+ * as {@code runId/token}. Any other exit code is a failure. Each command must do the following:
  * <ul>
- *   <li>status: print {@code state=RUNNING} or {@code state=STOPPED}, {@code startId=} with something that differs from start to
- *       start (process id and start time), {@code version=} with what runs or would run and, if known, {@code nodeId=}, {@code exitCode=}
- *       and {@code lastError=}. Anything else, or another node's id, is an unknown state, and nothing is done to such a node.
- *       For the checks before a run, it may also print {@code clusterId=} from {@code meta.properties}, {@code releases=} with the
- *       comma-separated versions that can be installed, and {@code obstacle.VERSION=} with the reason why one cannot. A controller
- *       that prints {@code storage=empty}, because it has no metadata log, is not started by the rollback of a migration.
- *       For {@link #hostLimits} it may print {@code problem.NAME=}, {@code warning.NAME=} and {@code fixed.KEY=}, each with a reason.
- *       With {@code state=STOPPED}, {@code restart=pending} says that a supervisor is about to start the node; stop must cancel that.
- *   <li>stop: ask the process {@code {startId}} to end. It need not wait: the status is polled until the process is gone.
- *       With systemd set {@code TimeoutStopSec=infinity}, or a slow controlled shutdown is killed.
- *   <li>kill: end it at once. Without one, {@link StopMode#KILL} is refused.
+ * <li>status: print {@code state=RUNNING} or {@code state=STOPPED}, {@code startId=} with a value unique to each start (process id and
+ *     start time), {@code version=} with the running or installed release and, if known, {@code nodeId=}, {@code exitCode=} and
+ *     {@code lastError=}. Anything else, or another node's id, is an unknown state, and nothing is done to such a node. For the checks
+ *     before a run, it may also print {@code clusterId=} from {@code meta.properties}, {@code releases=} with the comma-separated versions
+ *     that can be installed, and {@code obstacle.VERSION=} with the reason why one cannot. A controller that prints {@code storage=empty},
+ *     because it has no metadata log, is not started by the rollback of a migration. For {@link #hostLimits} it may print
+ *     {@code problem.NAME=}, {@code warning.NAME=} and {@code fixed.KEY=}, each with a reason. With {@code state=STOPPED},
+ *     {@code restart=pending} says that a supervisor is about to start the node; stop must cancel that.
+ * <li>stop: ask the process {@code {startId}} to shut down. It need not wait: the status is polled until the process is gone. With systemd
+ *     set {@code TimeoutStopSec=infinity}, or a slow controlled shutdown is killed.
+ * <li>kill: terminate the process immediately. Without this command, {@link StopMode#KILL} is refused.
  *   <li>install: make the next start run {@code {version}}, for example by swapping a symlink.
- *   <li>configure: read lines {@code set key=value} and {@code unset key} (UTF-8, not escaped) from standard input, and change
- *       {@code server.properties} in one step.
- *   <li>start: start it, and not restart it.
- *   <li>metrics: read a name or pattern of MBeans and an attribute from standard input, each on a line, and print
- *       {@code name:attribute=value} for each that there is. It must not disturb the node. A command that names {@code quorate-node}
- *       is run only if the status has {@code script=}: earlier scripts could end a broker that was started through a shell.
- *   <li>keep, restore: keep a copy of {@code server.properties} as {@code {name}} unless there is one; restore it, or end with exit
- *       code 3 if there is none.
- *   <li>format, wipe: format the storage for {@code {clusterId}} unless it is formatted; delete what a controller has written.
+ * <li>configure: read lines {@code set key=value} and {@code unset key} (UTF-8, not escaped) from standard input, and change
+ *     {@code server.properties} atomically.
+ * <li>start: start the node; never restart a running one.
+ * <li>metrics: read a name or pattern of MBeans and an attribute from standard input, each on a line, and print
+ *     {@code name:attribute=value} for each match. It must not disturb the node. A command that names {@code quorate-node} is run only if
+ *     the status has {@code script=}: earlier scripts could terminate a broker that was started through a shell.
+ * <li>keep, restore: save a copy of {@code server.properties} as {@code {name}} unless it already exists; restore that copy, or exit with
+ *     code 3 if it does not exist.
+ * <li>format, wipe: format the storage for {@code {clusterId}} unless it is formatted; delete a controller's data.
  * </ul>
  *
  * <p>Thread-safe.
@@ -107,9 +107,9 @@ public final class CommandLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Begins to describe a lifecycle.
+     * Returns a builder for a lifecycle with custom commands.
      *
-     * @param hosts for each node what {@code {host}} stands for
+     * @param hosts the value of {@code {host}} for each node id
      * @return a builder; status, stop, install, configure and start have to be set
      */
     public static CommandLifecycleBuilder builder(Map<Integer, String> hosts) {

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Describes a {@link CommandLifecycle}: which command does what. {@link CommandLifecycle} says what each has to do.
+ * Builds a {@link CommandLifecycle} from one command per operation. See that class for the contract of each command.
  *
  * <p>Not thread-safe.
  */
@@ -37,27 +37,27 @@ public final class CommandLifecycleBuilder {
      * Sets the command that prints the state of a node. If not set, {@link #build()} fails.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder status(String... arguments) {
         return set(Step.STATUS, arguments);
     }
 
     /**
-     * Sets the command that asks a process to end. If not set, {@link #build()} fails.
+     * Sets the command that asks a process to shut down. If not set, {@link #build()} fails.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder stop(String... arguments) {
         return set(Step.STOP, arguments);
     }
 
     /**
-     * Sets the command that ends a process at once. If not set, nothing is ever killed.
+     * Sets the command that kills a process. If not set, processes are never killed.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder kill(String... arguments) {
         return set(Step.KILL, arguments);
@@ -67,7 +67,7 @@ public final class CommandLifecycleBuilder {
      * Sets the command that installs a release. If not set, {@link #build()} fails.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder install(String... arguments) {
         return set(Step.INSTALL, arguments);
@@ -77,7 +77,7 @@ public final class CommandLifecycleBuilder {
      * Sets the command that changes the configuration. If not set, {@link #build()} fails.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder configure(String... arguments) {
         return set(Step.CONFIGURE, arguments);
@@ -87,27 +87,27 @@ public final class CommandLifecycleBuilder {
      * Sets the command that starts a node. If not set, {@link #build()} fails.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder start(String... arguments) {
         return set(Step.START, arguments);
     }
 
     /**
-     * Sets the command that formats the storage of a controller. If not set, the cluster stays with ZooKeeper.
+     * Sets the command that formats the storage of a controller. If not set, the cluster cannot be migrated from ZooKeeper.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder format(String... arguments) {
         return set(Step.FORMAT, arguments);
     }
 
     /**
-     * Sets the command that deletes what a controller has written. If not set, the cluster stays with ZooKeeper.
+     * Sets the command that deletes a controller's data. If not set, the cluster cannot be migrated from ZooKeeper.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder wipe(String... arguments) {
         return set(Step.WIPE, arguments);
@@ -118,38 +118,38 @@ public final class CommandLifecycleBuilder {
      * cluster cannot be migrated from ZooKeeper.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder keep(String... arguments) {
         return set(Step.KEEP, arguments);
     }
 
     /**
-     * Sets the command that restores such a copy. It is needed whenever {@link #keep} is.
+     * Sets the command that restores a saved configuration. It is needed whenever {@link #keep} is.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder restore(String... arguments) {
         return set(Step.RESTORE, arguments);
     }
 
     /**
-     * Sets the command that prints the end offset of the newest metadata snapshot, or nothing if there is none. If not set,
-     * that is not known.
+     * Sets the command that prints the end offset of the newest metadata snapshot, or nothing if there is none. If not set, the offset is
+     * unavailable.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder latestMetadataSnapshot(String... arguments) {
         return set(Step.SNAPSHOT, arguments);
     }
 
     /**
-     * Sets the command that prints the feature version of Java, for example 17. If not set, that is not known.
+     * Sets the command that prints the feature version of Java, for example 17. If not set, the version is unavailable.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder javaVersion(String... arguments) {
         return set(Step.JAVA, arguments);
@@ -159,39 +159,39 @@ public final class CommandLifecycleBuilder {
      * Sets the command that prints the errors that the process has logged. If not set, they are not known.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder loggedErrors(String... arguments) {
         return set(Step.ERRORS, arguments);
     }
 
     /**
-     * Sets the command that prints the end of what the process has logged, exceptions included. If not set, the run cannot say why a
-     * node did not come back.
+     * Sets the command that prints the tail of the server log, including exceptions. If not set, the run cannot report why a node failed to
+     * restart.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder serverLog(String... arguments) {
         return set(Step.LOG, arguments);
     }
 
     /**
-     * Sets the command that prints JMX attributes. If not set, clients that are too old for 4.0 are not found, and a start is given a
-     * fixed time.
+     * Sets the command that prints JMX attributes. If not set, clients that are too old for 4.0 are not detected, and startup has a fixed
+     * timeout.
      *
      * @param arguments program and arguments
-     * @return this
+     * @return this builder
      */
     public CommandLifecycleBuilder metrics(String... arguments) {
         return set(Step.METRICS, arguments);
     }
 
     /**
-     * Sets how long any command may run; a controlled shutdown is waited for longer, as the request says. If not set, 60 seconds.
+     * Sets the timeout of each command. The default is 60 seconds. The wait for a controlled shutdown uses the stop request's timeout.
      *
-     * @param newTimeout how long
-     * @return this
+     * @param newTimeout the timeout
+     * @return this builder
      */
     public CommandLifecycleBuilder timeout(Duration newTimeout) {
         timeout = newTimeout;
@@ -199,10 +199,10 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Makes the lifecycle. Runs no command.
+     * Builds the lifecycle. Runs no command.
      *
      * @return the lifecycle
-     * @throws IllegalStateException if a command is missing; the message names all
+     * @throws IllegalStateException if required commands are missing; the message lists them all
      */
     public CommandLifecycle build() {
         List<String> missing = List.of(Step.STATUS, Step.STOP, Step.INSTALL, Step.CONFIGURE, Step.START).stream()

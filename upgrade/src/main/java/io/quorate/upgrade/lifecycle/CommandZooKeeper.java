@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reaches ZooKeeper through its shell, for example {@code zookeeper-shell.sh zk1:2181/chroot} of the brokers' release, with
- * {@code -zk-tls-config-file} and a JAAS file where it needs them. So no client of ZooKeeper is needed here. Thread-safe.
+ * Accesses ZooKeeper through its shell, for example {@code zookeeper-shell.sh zk1:2181/chroot} of the brokers' release, with
+ * {@code -zk-tls-config-file} and a JAAS file if required. No ZooKeeper client library is needed. Thread-safe.
  */
 public final class CommandZooKeeper implements ZooKeeperNodes {
     private static final int NO_NODE = -1;
@@ -31,12 +31,12 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
     }
 
     /**
-     * Returns access by a shell.
+     * Returns an instance that runs the given ZooKeeper shell command.
      *
-     * @param shell program and arguments, behind which {@code get}, {@code set} or {@code delete} and a path are put; without
-     *     them it must read commands from its standard input ({@code docker exec} and {@code kubectl exec} need {@code -i})
-     * @return the access; each command may run for a minute
-     * @throws IllegalArgumentException if there is no program, or an argument or a port is empty: the shell would then go to
+     * @param shell program and arguments, to which {@code get}, {@code set} or {@code delete} and a path are appended; without them it must
+     *     read commands from its standard input ({@code docker exec} and {@code kubectl exec} need {@code -i})
+     * @return the instance; each command times out after one minute
+     * @throws IllegalArgumentException if there is no program, or an argument or a port is empty: the shell would then connect to
      *     localhost:2181
      */
     public static CommandZooKeeper of(String... shell) {

@@ -13,19 +13,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What to change in the static configuration of a node, the one that it reads when it starts.
+ * A change to a node's static configuration, which the node reads at startup.
  *
- * @param set keys with their new values, as Kafka spells them
- * @param unset keys to take out, so that Kafka's default holds again
+ * @param set the Kafka config keys to set, with their new values
+ * @param unset the keys to remove, so that Kafka's defaults apply again
  */
 public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unset) {
     /** Changes nothing. */
     public static final ConfigChange NONE = new ConfigChange(new TreeMap<>(), new TreeSet<>());
 
     /**
-     * Copies and checks.
+     * Copies and validates the components.
      *
-     * @throws IllegalArgumentException if a key is in both
+     * @throws IllegalArgumentException if a key is both set and unset
      */
     public ConfigChange {
         set = Collections.unmodifiableSortedMap(new TreeMap<>(set));
@@ -41,9 +41,9 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
      * Returns a change.
      *
      * @param set keys with their new values
-     * @param unset keys to take out
+     * @param unset the keys to remove
      * @return the change
-     * @throws IllegalArgumentException if a key is in both
+     * @throws IllegalArgumentException if a key is both set and unset
      */
     public static ConfigChange of(Map<String, String> set, Set<String> unset) {
         return new ConfigChange(new TreeMap<>(set), new TreeSet<>(unset));
@@ -61,7 +61,7 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     }
 
     /**
-     * Returns a change that takes one key out.
+     * Returns a change that removes one key.
      *
      * @param key the key
      * @return the change
@@ -71,9 +71,9 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     }
 
     /**
-     * Tells whether there is nothing to change.
+     * Returns whether there is nothing to change.
      *
-     * @return {@code true} if not
+     * @return {@code true} if no key is set or removed
      */
     public boolean isEmpty() {
         return set.isEmpty() && unset.isEmpty();

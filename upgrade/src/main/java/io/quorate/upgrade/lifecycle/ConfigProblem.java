@@ -4,11 +4,11 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.result.Finding;
 
 /**
- * A setting of a node that a release will not start with, or will ignore.
+ * A node setting that a release rejects at startup or ignores.
  *
- * @param key the key as Kafka spells it
- * @param value its value now
- * @param reason what that release makes of it, and what to do
+ * @param key the Kafka config key
+ * @param value the current value
+ * @param reason how the release treats the setting, and the remedy
  */
 public record ConfigProblem(String key, String value, String reason) implements Finding {
     /** {@return {@code ERROR}, because it fails the preflight check of configs} */

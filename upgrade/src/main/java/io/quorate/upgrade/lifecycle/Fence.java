@@ -4,18 +4,17 @@ package io.quorate.upgrade.lifecycle;
 import java.util.Objects;
 
 /**
- * Identifies the process that is upgrading a cluster, so that nodes refuse one that was replaced. Whoever takes over an
- * upgrade gets a higher token than all before; a call with a lower one comes from a coordinator that does not know yet
- * that it was replaced, and must change nothing.
+ * A fencing token that identifies the coordinator of an upgrade, so that nodes can reject one that was replaced. Each coordinator that
+ * takes over gets a higher token than all previous ones. A call with a lower token comes from a zombie coordinator and must change nothing.
  *
- * @param runId the run of the upgrade, the same after a resume
+ * @param runId the id of the run, unchanged after a resume
  * @param token 1 or more; higher for each coordinator that takes the run's lock
  */
 public record Fence(String runId, long token) {
     /**
-     * Checks the values.
+     * Validates the components.
      *
-     * @throws IllegalArgumentException if the run has no name or the token is not positive
+     * @throws IllegalArgumentException if the run id is blank or the token is not positive
      */
     public Fence {
         Objects.requireNonNull(runId, "runId");

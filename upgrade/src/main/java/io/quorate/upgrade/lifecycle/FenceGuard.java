@@ -5,22 +5,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Refuses calls from a coordinator that was replaced; for those who write a {@link BrokerLifecycle}. This one remembers
- * in memory; a lifecycle that can keep the token beside the node, so that two machines cannot disagree, does that too.
+ * Rejects calls from a fenced coordinator; a helper for {@link BrokerLifecycle} implementations. Tokens are held in memory. A lifecycle
+ * should also store the token with the node if it can, so that fencing works across machines.
  *
  * <p>Thread-safe.
  */
 public final class FenceGuard {
     private final Map<Integer, Fence> highest = new ConcurrentHashMap<>();
 
-    /** Creates a guard that has seen nobody. */
+    /** Creates a guard with no recorded tokens. */
     public FenceGuard() {}
 
     /**
-     * Lets a call pass or refuses it.
+     * Verifies that the caller has not been fenced, and records its token.
      *
-     * @param fence on whose behalf
-     * @param nodeId which node is to be changed
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the id of the node to change
      * @throws FencedException if a higher token, or the same one of another run, was seen for this node
      */
     public void check(Fence fence, int nodeId) {

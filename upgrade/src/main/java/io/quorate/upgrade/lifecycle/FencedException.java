@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-/** A node was not touched, because another coordinator has taken over. The caller must stop at once. */
+/** Thrown when another coordinator has taken over. The node was not changed, and the caller must stop immediately. */
 public final class FencedException extends LifecycleException {
     private static final long serialVersionUID = 1L;
 
     /**
      * Creates an exception.
      *
-     * @param nodeId which node
-     * @param caller who was refused
-     * @param owner who was seen before
+     * @param nodeId the node id
+     * @param caller the fence of the rejected caller
+     * @param owner the fence of the current owner
      */
     public FencedException(int nodeId, Fence caller, Fence owner) {
         super(

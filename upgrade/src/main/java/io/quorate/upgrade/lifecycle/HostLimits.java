@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the set-up of a host prevents or endangers in a restart. Each text says what was seen and what to do. Immutable. */
+/** Restrictions and risks that a host's setup imposes on a restart. Each message gives the problem and its remedy. Immutable. */
 public final class HostLimits {
     /** A host without limits. */
     public static final HostLimits NONE = of(List.of(), List.of(), Map.of());
@@ -25,7 +25,7 @@ public final class HostLimits {
      *
      * @param obstacles why the node cannot be restarted safely
      * @param warnings what may go wrong in a restart
-     * @param fixedSettings by key, why a change would not reach Kafka; the key {@code *} stands for every setting
+     * @param fixedSettings by key, why a change would not take effect; the key {@code *} stands for every setting
      * @return the limits
      */
     public static HostLimits of(List<String> obstacles, List<String> warnings, Map<String, String> fixedSettings) {
@@ -43,7 +43,7 @@ public final class HostLimits {
     }
 
     /**
-     * Tells why a change of a setting would not reach Kafka.
+     * Returns why a change to a setting would not take effect.
      *
      * @param key the setting
      * @return the reason, or empty if the setting can be changed

@@ -4,10 +4,7 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node could not be stopped, changed or started as asked. What state it is in has to be looked up by
- * {@link BrokerLifecycle#status}.
- */
+/** Thrown when a node cannot be stopped, changed or started as requested. Call {@link BrokerLifecycle#status} to determine its state. */
 public class LifecycleException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
@@ -17,16 +14,16 @@ public class LifecycleException extends KafkaOperationException {
     /**
      * Creates an exception.
      *
-     * @param nodeId which node
-     * @param message what was not done, what was seen, what to do
-     * @param cause what said so, or {@code null}
+     * @param nodeId the node id
+     * @param message the operation that failed, what was observed, and the remedy
+     * @param cause the cause, or {@code null}
      */
     public LifecycleException(int nodeId, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.nodeId = nodeId;
     }
 
-    /** {@return which node} */
+    /** {@return the id of the affected node} */
     public int nodeId() {
         return nodeId;
     }

@@ -11,10 +11,10 @@ import java.util.OptionalInt;
  *
  * @param nodeId {@code node.id}
  * @param state whether its process runs
- * @param startId what tells this run of the process from all others, for example a process id with its start time, or the uid
- *     of a pod; there if the process runs
- * @param version the release that the process runs or, if none runs, that the next start will run; empty if that cannot be told
- * @param exitCode how the last process ended, if that is known
+ * @param startId uniquely identifies this incarnation of the process, for example a process id with its start time, or a pod uid; present
+ *     if the process is running
+ * @param version the release that the process runs or, if none runs, that the next start will run; empty if unknown
+ * @param exitCode the exit code of the last process, if known
  * @param lastError the last fatal line of its log, if that is known
  */
 public record NodeStatus(
@@ -26,7 +26,7 @@ public record NodeStatus(
         Optional<String> lastError) {
 
     /**
-     * Checks the values.
+     * Validates the components.
      *
      * @throws IllegalArgumentException if a process runs and has no start id: it could not be stopped safely
      */
@@ -45,10 +45,10 @@ public record NodeStatus(
     /**
      * Returns the status of a node whose process runs.
      *
-     * @param nodeId its id
-     * @param startId which run of the process
-     * @param version what it runs
-     * @return running
+     * @param nodeId the node id
+     * @param startId the unique id of this incarnation of the process
+     * @param version the running release, if known
+     * @return a {@code RUNNING} status
      */
     public static NodeStatus running(int nodeId, String startId, Optional<KafkaVersion> version) {
         return new NodeStatus(
@@ -58,9 +58,9 @@ public record NodeStatus(
     /**
      * Returns the status of a node that has no process.
      *
-     * @param nodeId its id
-     * @param version what the next start runs
-     * @return stopped
+     * @param nodeId the node id
+     * @param version the release installed for the next start, if known
+     * @return a {@code STOPPED} status
      */
     public static NodeStatus stopped(int nodeId, Optional<KafkaVersion> version) {
         return new NodeStatus(
@@ -68,11 +68,11 @@ public record NodeStatus(
     }
 
     /**
-     * Returns the status of a node of which nothing can be told.
+     * Returns the status of a node whose state cannot be determined.
      *
-     * @param nodeId its id
-     * @param why why not
-     * @return unknown
+     * @param nodeId the node id
+     * @param why the reason
+     * @return an {@code UNKNOWN} status
      */
     public static NodeStatus unknown(int nodeId, String why) {
         return new NodeStatus(
@@ -85,27 +85,27 @@ public record NodeStatus(
     }
 
     /**
-     * Tells whether a process runs.
+     * Returns whether the process is known to be running.
      *
-     * @return {@code true} if so; neither answer follows from an unknown state
+     * @return {@code true} if running; {@code false} if stopped or unknown
      */
     public boolean isRunning() {
         return state == ProcessState.RUNNING;
     }
 
     /**
-     * Tells whether it is proven that no process runs.
+     * Returns whether the process is confirmed to be stopped.
      *
-     * @return {@code true} if so
+     * @return {@code true} if stopped; {@code false} if running or unknown
      */
     public boolean isStopped() {
         return state == ProcessState.STOPPED;
     }
 
     /**
-     * Returns this as a sentence for people.
+     * Returns this as human-readable text.
      *
-     * @return for example {@code node 2: RUNNING 4.3.1 as 4711@...}
+     * @return for example {@code node 2: RUNNING 4.3.1, start id 4711@...}
      */
     public String describe() {
         StringBuilder text =

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-/** Whether the process of a node runs, as far as this can be told from outside Kafka. */
+/** The state of a node's process, as observed from outside Kafka. */
 public enum ProcessState {
-    /** There is a process. It need not serve, nor be in the cluster: that is for the cluster to say. */
+    /** The process exists. This does not imply that it serves requests or has joined the cluster. */
     RUNNING,
-    /** It is proven that there is none. */
+    /** It is confirmed that no process exists. */
     STOPPED,
-    /** It cannot be told. Nothing may be started then: a second process on the same log dirs destroys them. */
+    /** The state cannot be determined. The node must not be started, because a second process would corrupt the log directories. */
     UNKNOWN
 }

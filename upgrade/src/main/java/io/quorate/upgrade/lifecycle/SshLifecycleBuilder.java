@@ -49,7 +49,7 @@ public final class SshLifecycleBuilder {
      * Sets the user who logs in. If not set, the ssh configuration decides.
      *
      * @param name the user on every host
-     * @return this
+     * @return this builder
      * @throws IllegalArgumentException if it is not a user name
      */
     public SshLifecycleBuilder user(String name) {
@@ -60,7 +60,7 @@ public final class SshLifecycleBuilder {
      * Sets the port. If not set, the ssh configuration decides.
      *
      * @param number the port on every host
-     * @return this
+     * @return this builder
      * @throws IllegalArgumentException if it is not between 1 and 65535
      */
     public SshLifecycleBuilder port(int number) {
@@ -76,7 +76,7 @@ public final class SshLifecycleBuilder {
      *
      * @param name the option; a second call with the same name replaces the value
      * @param value its value, as in {@code ssh_config}
-     * @return this
+     * @return this builder
      * @throws IllegalArgumentException if either is invalid, or the option is {@code BatchMode}
      */
     public SshLifecycleBuilder option(String name, String value) {
@@ -92,7 +92,7 @@ public final class SshLifecycleBuilder {
      * Sets the only ssh configuration to read ({@code ssh -F}). If not set, those of the user and the system.
      *
      * @param file a file on this machine
-     * @return this
+     * @return this builder
      */
     public SshLifecycleBuilder configFile(Path file) {
         configFile = file.toAbsolutePath();
@@ -102,7 +102,7 @@ public final class SshLifecycleBuilder {
     /**
      * Runs the script as root, through {@code sudo -n}. If not called, it runs as the user who logs in.
      *
-     * @return this
+     * @return this builder
      */
     public SshLifecycleBuilder sudo() {
         sudo = true;
@@ -113,8 +113,8 @@ public final class SshLifecycleBuilder {
      * Sets where the script is on the hosts. If not set, {@code quorate-node} on the path.
      *
      * @param path a path without spaces or other characters that a shell interprets
-     * @return this
-     * @throws IllegalArgumentException if it has any
+     * @return this builder
+     * @throws IllegalArgumentException if the path contains such characters
      */
     public SshLifecycleBuilder script(String path) {
         script = valid("script path", path, SCRIPT);
@@ -124,9 +124,9 @@ public final class SshLifecycleBuilder {
     /**
      * Sets how long one call may take, login included. A controlled shutdown is polled, and may take longer. If not set, 60 seconds.
      *
-     * @param value more than zero
-     * @return this
-     * @throws IllegalArgumentException if it is not more than zero
+     * @param value a positive duration
+     * @return this builder
+     * @throws IllegalArgumentException if the duration is not positive
      */
     public SshLifecycleBuilder timeout(Duration value) {
         timeout = Durations.positive("timeout", value);

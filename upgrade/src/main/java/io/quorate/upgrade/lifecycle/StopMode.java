@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-/** How a process is ended. */
+/** How a process is stopped. */
 public enum StopMode {
-    /** Asked to end (SIGTERM): the broker hands over its leaders first. It is never killed if it takes too long. */
+    /** Controlled shutdown (SIGTERM): the broker transfers partition leadership first. It is never killed on timeout. */
     CONTROLLED,
-    /** Killed (SIGKILL): for a process that hangs, after somebody has decided so. */
+    /** Forced termination (SIGKILL) of a hung process, used only after an explicit decision. */
     KILL
 }

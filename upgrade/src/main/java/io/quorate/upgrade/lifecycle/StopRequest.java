@@ -5,16 +5,15 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Which process of a node to end, and how. The process is named, so that the same request made twice cannot end the one that
- * was started in between.
+ * A request to stop a node's process. It identifies the process, so that a retry cannot stop a newer one that started in the meantime.
  *
- * @param startId the process, as {@link NodeStatus#startId()} named it
- * @param mode how
- * @param timeout how long it may take
+ * @param startId the process to stop, as reported by {@link NodeStatus#startId()}
+ * @param mode whether to shut the process down or kill it
+ * @param timeout the maximum time to wait for it to exit
  */
 public record StopRequest(String startId, StopMode mode, Duration timeout) {
     /**
-     * Checks the values.
+     * Validates the components.
      *
      * @throws IllegalArgumentException if the timeout is not positive
      */

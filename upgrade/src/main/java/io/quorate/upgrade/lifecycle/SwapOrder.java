@@ -3,11 +3,11 @@ package io.quorate.upgrade.lifecycle;
 
 /** Whether a lifecycle installs the new binaries before or after it stops a node. */
 public enum SwapOrder {
-    /** The process is stopped, then binaries and configuration are replaced, then it is started. So it is on hosts. */
+    /** The process is stopped, then binaries and configuration are replaced, then it is started. Used for plain hosts. */
     STOP_INSTALL_START,
     /**
-     * Binaries and configuration are made ready while the old process runs and touch it in no way; as soon as it is stopped
-     * somebody else starts the new one. So it is with pods of a StatefulSet. {@link BrokerLifecycle#start} waits for it.
+     * Binaries and configuration are staged without affecting the running process. Once it stops, the platform starts the new one, as with
+     * the pods of a StatefulSet. {@link BrokerLifecycle#start} waits for the new process.
      */
     INSTALL_STOP_START
 }

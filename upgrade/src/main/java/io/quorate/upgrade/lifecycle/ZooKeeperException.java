@@ -4,15 +4,15 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** ZooKeeper could not be read, or did not do what it was asked. */
+/** Thrown when a ZooKeeper read or write fails. */
 public final class ZooKeeperException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
     /**
      * Creates an exception.
      *
-     * @param message what was not done, what was seen, and what to do
-     * @param cause why, if there is more to know
+     * @param message the operation that failed, what was observed, and the remedy
+     * @param cause the cause, or {@code null}
      */
     public ZooKeeperException(String message, @Nullable Throwable cause) {
         super(message, cause);

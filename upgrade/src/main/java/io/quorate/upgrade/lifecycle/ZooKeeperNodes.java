@@ -7,17 +7,17 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads and changes the znodes that a migration to KRaft and its rollback need: three fixed places, and the state of each partition.
- * Implement it with the client that you have, including the default methods, or use {@link CommandZooKeeper}.
+ * Reads and changes the znodes that a migration to KRaft and its rollback need: three fixed paths, and the state of each partition.
+ * Implement it with your own client, including the default methods, or use {@link CommandZooKeeper}.
  */
 public interface ZooKeeperNodes {
     /** A znode below the {@code chroot} of the cluster. */
     enum Place {
         /** The active controller. It outlives the KRaft controllers, and must be deleted before a broker can be elected. */
         CONTROLLER("/controller"),
-        /** The controller epoch. A broker elects no leader where it finds a higher number (KAFKA-20488). */
+        /** The controller epoch. A ZooKeeper controller elects no leader for a partition that has a higher one (KAFKA-20488). */
         CONTROLLER_EPOCH("/controller_epoch"),
-        /** How far the metadata was copied. A new quorum that finds it deletes every topic from ZooKeeper. */
+        /** The progress of the metadata copy. A new quorum that finds it deletes every topic from ZooKeeper. */
         MIGRATION("/migration");
 
         private final String path;
@@ -37,35 +37,35 @@ public interface ZooKeeperNodes {
     }
 
     /**
-     * Reads a place.
+     * Reads a znode.
      *
-     * @param place which
-     * @return its text, or nothing if it does not exist
+     * @param place the znode to read
+     * @return its data, or empty if it does not exist
      * @throws ZooKeeperException if it cannot be read
      */
     Optional<String> read(Place place);
 
     /**
-     * Writes a number to {@link Place#CONTROLLER_EPOCH}, which exists in every cluster.
+     * Writes an epoch to {@link Place#CONTROLLER_EPOCH}, which exists in every cluster.
      *
-     * @param epoch the number
-     * @throws ZooKeeperException if it is not written
+     * @param epoch the new controller epoch
+     * @throws ZooKeeperException if the write fails
      */
     void writeControllerEpoch(long epoch);
 
     /**
      * Deletes {@link Place#CONTROLLER} or {@link Place#MIGRATION}. Does nothing if it does not exist.
      *
-     * @param place which
+     * @param place the znode to delete
      * @throws ZooKeeperException if it may still exist
      */
     void delete(Place place);
 
     /**
-     * Reads the {@code id} in {@code /cluster/id}, below the same {@code chroot} as the places. The default returns nothing; a
+     * Reads the {@code id} in {@code /cluster/id}, below the same {@code chroot} as the other znodes. The default returns empty; a
      * migration then has only {@code /controller} and {@code /controller_epoch} to recognize the ZooKeeper of another cluster.
      *
-     * @return the cluster id, or nothing if the znode does not exist
+     * @return the cluster id, or empty if the znode does not exist
      * @throws ZooKeeperException if it cannot be read
      */
     default Optional<String> readClusterId() {
@@ -84,7 +84,7 @@ public interface ZooKeeperNodes {
      * Reads the state znodes of partitions. The default returns none. A rollback cannot align the partition epochs then: it is refused
      * if {@link #readClusterId()} is implemented, and otherwise continues with a warning.
      *
-     * @param partitions which; may be all of the cluster
+     * @param partitions the partitions to read; may be all partitions of the cluster
      * @return the states, without partitions whose znode does not exist
      * @throws ZooKeeperException if they cannot be read
      */

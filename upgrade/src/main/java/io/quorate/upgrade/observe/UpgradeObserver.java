@@ -55,8 +55,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what the plan of an upgrade is based on: the cluster, the version of every node, groups, transactions, traffic,
- * and what the hosts report. It changes nothing.
+ * Reads the inputs of an upgrade plan: the cluster, the version of every node, groups, transactions, traffic, and what the hosts report. It
+ * changes nothing.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -106,9 +106,9 @@ public final class UpgradeObserver {
     }
 
     /**
-     * Looks once. Blocks for a few call time-outs at most, more where nodes do not answer.
+     * Observes the cluster once. Blocks for at most a few call timeouts, or longer if nodes do not respond.
      *
-     * @return what was seen; what was not is a gap in it
+     * @return the survey; data that could not be read is reported as gaps
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -159,11 +159,11 @@ public final class UpgradeObserver {
     }
 
     /**
-     * Like {@link #observe()}, and also reads what is needed to judge the request's changes of settings, and asks the lifecycle
-     * whether it can make them.
+     * Like {@link #observe()}, and also reads what is needed to validate the request's config changes, and asks the lifecycle whether it
+     * can make them.
      *
      * @param request the request that is going to be planned
-     * @return what was seen; what was not is a gap in it
+     * @return the survey; data that could not be read is reported as gaps
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -357,7 +357,7 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets who knows the machines. If not set, patch releases, Java and deprecated requests stay unknown.
+         * Sets the lifecycle used to query the hosts. If not set, patch releases, Java versions and deprecated requests are unknown.
          *
          * @param value the lifecycle of the nodes; only its reading methods are called
          * @return this builder
@@ -379,7 +379,7 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets what is known of releases. If not set, the table in the jar.
+         * Sets the table of known releases. The default is the built-in table.
          *
          * @param value the table
          * @return this builder
@@ -392,9 +392,9 @@ public final class UpgradeObserver {
         /**
          * Sets how long each call may take. If not set, 10 s.
          *
-         * @param value more than zero
+         * @param value a positive duration
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder callTimeout(Duration value) {
             this.callTimeout = Durations.positive("callTimeout", value);
@@ -402,8 +402,8 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Names where a controller listens. If not set for one, what the quorum reports (Kafka 3.9 and newer) or the
-         * lifecycle; without any its release stays unknown.
+         * Sets the endpoint of a controller. The default is the endpoint reported by the quorum (Kafka 3.9 and newer) or the lifecycle.
+         * Without an endpoint, the controller's release is unknown.
          *
          * @param nodeId the controller
          * @param endpoint its controller listener
@@ -415,9 +415,10 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets what connects to controllers, for TLS {@link io.quorate.observe.ClientSockets#of}. If not set, plain sockets.
+         * Sets the socket factory for controller connections. For TLS, use {@link io.quorate.observe.ClientSockets#of}. The default is
+         * plain sockets.
          *
-         * @param value makes unconnected sockets
+         * @param value a factory that creates unconnected sockets
          * @return this builder
          */
         public Builder sockets(SocketFactory value) {

@@ -8,14 +8,14 @@ package io.quorate.upgrade.plan;
  * @param fromLevel the finalized level now; 0 if it was never finalized
  * @param toLevel the level to finalize
  * @param reversibility whether it can be lowered again
- * @param note why the level, what it needs, what changes; a sentence
+ * @param note a sentence on the level's purpose, requirements and effects
  */
 public record FinalizationStep(String feature, int fromLevel, int toLevel, Reversibility reversibility, String note) {
     /** Whether a level can be lowered again. */
     public enum Reversibility {
-        /** It can, and a node of the old release can then be started again once a later snapshot is on every node. */
+        /** The level can be lowered. The old release can then be started once every node has a later metadata snapshot. */
         REVERSIBLE,
-        /** It cannot: the controllers refuse. */
+        /** The controllers reject a downgrade of this level. */
         IRREVERSIBLE
     }
 
@@ -31,7 +31,7 @@ public record FinalizationStep(String feature, int fromLevel, int toLevel, Rever
         }
     }
 
-    /** {@return the step in words for people} */
+    /** {@return the step as human-readable text} */
     public String describe() {
         return feature + " " + fromLevel + " -> " + toLevel
                 + (reversibility == Reversibility.IRREVERSIBLE ? " (irreversible)" : " (reversible)")

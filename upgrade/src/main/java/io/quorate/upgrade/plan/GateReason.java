@@ -9,33 +9,33 @@ import java.util.Map;
 /**
  * Internal, public only for another package of Quorate: why nodes may not be stopped now.
  *
- * @param kind what sort of reason
- * @param subject a partition like {@code orders-7}, a node like {@code node 3}, or what could not be seen
- * @param saw what was seen, with values
+ * @param kind the category of the reason
+ * @param subject a partition like {@code orders-7}, a node like {@code node 3}, or the data that could not be read
+ * @param saw the observed condition, with values
  * @param remedy what to do about it
  */
 public record GateReason(Kind kind, String subject, String saw, String remedy) implements Finding {
     /**
-     * The sorts of reasons.
+     * The categories of reasons.
      *
      * <p>Later releases may add constants.
      */
     public enum Kind {
         /** A partition would have no leader. */
         OFFLINE,
-        /** A partition would have fewer in-sync replicas than min ISR and the margin ask for. */
+        /** A partition would have fewer in-sync replicas than min ISR plus the margin. */
         UNDER_MIN_ISR,
-        /** A partition has so few in-sync replicas already. */
+        /** A partition is already under min ISR. */
         ALREADY_UNDER_MIN_ISR,
-        /** A replica is out of sync somewhere, and the policy wants none. */
+        /** A replica is out of sync, and the policy requires full replication. */
         UNDER_REPLICATED,
-        /** The controllers could not decide any more, or too narrowly. */
+        /** The controller quorum would lose its majority or the required margin. */
         QUORUM,
-        /** A node is down that is not meant to be. */
+        /** A node is unexpectedly down. */
         NODE_DOWN,
         /** A node is neither a broker nor a controller of the cluster. */
         UNKNOWN_NODE,
-        /** Something that decides could not be seen. */
+        /** Data needed for the decision could not be read. */
         NOT_OBSERVED
     }
 
@@ -57,9 +57,9 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
     }
 
     /**
-     * Returns the reason for something that could not be seen.
+     * Returns a reason for data that could not be read.
      *
-     * @param gap what and why
+     * @param gap the missing data and the cause
      * @return the reason
      */
     public static GateReason notObserved(Gap gap) {
@@ -67,7 +67,7 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
     }
 
     /**
-     * Tells whether waiting may help.
+     * Returns whether waiting may help.
      *
      * @return {@code true} if the state of the cluster can change so that the reason goes away
      */
@@ -76,9 +76,9 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
     }
 
     /**
-     * Returns the reason as text for people.
+     * Returns the reason as human-readable text.
      *
-     * @return what was seen and what to do
+     * @return the observed condition and the remedy
      */
     public String describe() {
         return subject + ": " + saw + " " + remedy;

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Internal, public only for another package of Quorate: whether nodes may be stopped now.
  *
- * @param reasons everything that speaks against it; empty if nothing does
+ * @param reasons all reasons that block the stop; empty if it is safe
  */
 public record GateVerdict(List<GateReason> reasons) {
 
@@ -17,18 +17,18 @@ public record GateVerdict(List<GateReason> reasons) {
     }
 
     /**
-     * Tells whether they may.
+     * Returns whether the nodes can be stopped safely.
      *
-     * @return {@code true} only if everything that matters was seen and none of it speaks against it
+     * @return {@code true} only if all relevant state was observed and nothing blocks the stop
      */
     public boolean isSafe() {
         return reasons.isEmpty();
     }
 
     /**
-     * Returns the verdict as text for people.
+     * Returns the verdict as human-readable text.
      *
-     * @return one line, or a line for each reason; among many reasons, one for each kind
+     * @return one line, or a line for each reason; if there are many, similar reasons are grouped
      */
     public String describe() {
         if (isSafe()) {

@@ -9,8 +9,8 @@ import java.util.List;
  * What the host of a node reports.
  *
  * @param java the feature version of the Java that the node starts with, for example 17
- * @param configProblems what the target will not start with
- * @param deprecatedRequests requests that Kafka 4.0 does not answer any more, counted since the node started
+ * @param configProblems the settings that prevent the target release from starting
+ * @param deprecatedRequests the number of requests since startup that Kafka 4.0 no longer supports
  */
 public record HostFacts(
         Observed<Integer> java, Observed<List<ConfigProblem>> configProblems, Observed<Double> deprecatedRequests) {

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Internal, public only for another package of Quorate: decides which nodes are next, on fresh metadata before every
- * stop. The plan's waves are the proposal: the roles keep their order, a wave that is not safe now shrinks to a part
- * that is, nodes that are down already go first, and the active controller goes last, whoever that is by now.
+ * Internal, public only for another package of Quorate: selects the next nodes to stop, using fresh metadata before every stop. It starts
+ * from the planned waves: roles keep their order, an unsafe wave shrinks to a safe subset, nodes that are already down go first, and the
+ * currently active controller goes last.
  *
  * @param wave the nodes to stop now, or empty if there are none left or none may be stopped
  * @param verdict why none may be stopped; safe if there is a wave, or nothing left to do
@@ -21,13 +21,13 @@ public record NextWave(Optional<Wave> wave, GateVerdict verdict) {
     private static final GateVerdict SAFE = new GateVerdict(List.of());
 
     /**
-     * Chooses.
+     * Selects the next wave.
      *
      * @param gate the condition that the nodes must pass
      * @param roll the pass over the nodes
-     * @param state the cluster as it was just seen
-     * @param done the nodes that have had their turn in this roll and are back
-     * @return the nodes, or why not
+     * @param state a fresh observation of the cluster
+     * @param done the nodes that have already restarted and rejoined in this roll
+     * @return the next wave, or the reasons why no node can be stopped
      */
     public static NextWave choose(RestartGate gate, Roll roll, ClusterState state, Set<Integer> done) {
         Optional<Wave> proposed = roll.waves().stream()

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-/** What a node does in its cluster, in the order in which an upgrade takes them. */
+/** The role of a node. The constants are in upgrade order. */
 public enum NodeRole {
-    /** Only a controller: replicates metadata and decides. */
+    /** A dedicated KRaft controller. */
     CONTROLLER,
     /** A controller and a broker in one process. */
     COMBINED,
-    /** Only a broker. In the ZooKeeper era every node is one; the controller is one of them. */
+    /** A broker without the KRaft controller role. In ZooKeeper mode every node has this role, including the elected controller. */
     BROKER;
 
     /**
-     * Tells whether such a node votes in, or could lead, the metadata quorum.
+     * Returns whether such a node votes in, or could lead, the metadata quorum.
      *
      * @return {@code true} for a controller, combined or not
      */
@@ -20,7 +20,7 @@ public enum NodeRole {
     }
 
     /**
-     * Tells whether such a node holds replicas of topics.
+     * Returns whether such a node holds replicas of topics.
      *
      * @return {@code true} for a broker, combined or not
      */

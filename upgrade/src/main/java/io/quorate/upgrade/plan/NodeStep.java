@@ -5,11 +5,11 @@ import io.quorate.upgrade.version.DetectedVersion;
 import java.util.Optional;
 
 /**
- * One node's turn in a roll: stop it, change what is to be changed, start it.
+ * The restart of one node in a roll: the node is stopped, updated and started.
  *
  * @param nodeId the node
- * @param role what it does
+ * @param role its role
  * @param rack its rack, if it has one
- * @param from what it ran when the plan was made
+ * @param from its release when the plan was made
  */
 public record NodeStep(int nodeId, NodeRole role, Optional<String> rack, DetectedVersion from) {}

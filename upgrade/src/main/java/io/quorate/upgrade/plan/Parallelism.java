@@ -4,18 +4,18 @@ package io.quorate.upgrade.plan;
 import java.util.Objects;
 
 /**
- * How many nodes may be down at the same time, if that is provably safe. It is a cap: a set is never larger than what
- * {@link RestartGate} calls safe.
+ * The maximum number of nodes that may be down at the same time. This is an upper bound: a wave is never larger than {@link RestartGate}
+ * considers safe.
  *
- * @param maxNodes 1 or more
+ * @param maxNodes the maximum number of nodes per wave; at least 1
  * @param spread which nodes may share a wave
  */
 public record Parallelism(int maxNodes, Spread spread) {
     /** Which nodes may share a wave. */
     public enum Spread {
-        /** Only nodes of one rack; a node without a rack goes alone. Another failure in that rack then costs nothing more. */
+        /** Only nodes of one rack, so another failure in that rack has no further impact. A node without a rack restarts alone. */
         WITHIN_ONE_RACK,
-        /** Any nodes that share no partition too closely. */
+        /** Nodes of any rack, provided that the partitions they share keep enough in-sync replicas. */
         ACROSS_RACKS
     }
 
@@ -32,7 +32,7 @@ public record Parallelism(int maxNodes, Spread spread) {
     }
 
     /**
-     * One node at a time, the usual way.
+     * Restarts one node at a time, which is the default.
      *
      * @return a cap of 1
      */
@@ -41,9 +41,9 @@ public record Parallelism(int maxNodes, Spread spread) {
     }
 
     /**
-     * Several nodes of the same rack at a time.
+     * Restarts several nodes of the same rack at a time.
      *
-     * @param maxNodes 1 or more
+     * @param maxNodes the maximum number of nodes per wave; at least 1
      * @return the cap
      */
     public static Parallelism withinOneRack(int maxNodes) {
@@ -51,9 +51,9 @@ public record Parallelism(int maxNodes, Spread spread) {
     }
 
     /**
-     * Several nodes at a time, wherever they stand.
+     * Restarts several nodes at a time, regardless of rack.
      *
-     * @param maxNodes 1 or more
+     * @param maxNodes the maximum number of nodes per wave; at least 1
      * @return the cap
      */
     public static Parallelism acrossRacks(int maxNodes) {

@@ -6,22 +6,22 @@ import io.quorate.upgrade.version.UpgradePath;
 import java.util.List;
 
 /**
- * Internal, public only for another package of Quorate: makes the checks before an upgrade. All are made, whatever the
- * first ones find; each has an id, a severity and a remedy, and those that are a matter of judgement can be overridden
- * in the request, with a reason, if the run can honor that. Pure.
+ * Internal, public only for another package of Quorate: runs the preflight checks of an upgrade, without side effects. All checks run even
+ * if one fails, and each has an id, a severity and a remedy. The request can override a discretionary check, with a reason, if the run can
+ * honor the override.
  */
 public final class Preflight {
     private Preflight() {}
 
     /**
-     * Checks.
+     * Runs all preflight checks.
      *
-     * @param survey what the upgrade is decided on
-     * @param request what is wanted
-     * @param path what the release tables say about it
+     * @param survey the observed state of the cluster
+     * @param request the upgrade or restart request
+     * @param path the upgrade path according to the release tables
      * @param finalization the feature levels that would be raised
-     * @param table what is known of releases
-     * @return what was found
+     * @param table the table of known releases
+     * @return the findings of all checks
      */
     public static PreflightReport check(
             UpgradeSurvey survey,

@@ -9,13 +9,13 @@ import java.util.Locale;
  * <p>Later releases may add constants.
  */
 public enum PreflightCheck {
-    /** Every node that is expected is there and alive; no stale registration is left. */
+    /** Every expected node is present and alive, and there are no stale registrations. */
     NODES,
     /** The release of every node is known, and all run the same minor release. */
     VERSIONS,
-    /** The release tables know a way from the source to the target. */
+    /** The release tables contain an upgrade path from the source to the target. */
     PATH,
-    /** No migration from ZooKeeper to KRaft is under way, also none that only controllers know of. */
+    /** No migration from ZooKeeper to KRaft is in progress, including one that only the controllers report. */
     MIGRATION,
     /** The target is not a release that is known to be bad. */
     KNOWN_ISSUES,
@@ -33,21 +33,21 @@ public enum PreflightCheck {
     ELR,
     /** The target starts with the configs of the nodes. */
     CONFIGS,
-    /** The machines have a Java that the target runs on. */
+    /** The hosts have a Java version that the target release supports. */
     JAVA,
-    /** The log dirs have room and no failed disk. */
+    /** The log dirs have free space and no failed disk. */
     DISK,
-    /** Consumer groups, for the comparison of offsets afterwards; no hanging transaction. */
+    /** Consumer groups can be read, so that their offsets can be compared afterwards, and no transaction is hanging. */
     GROUPS,
-    /** No client speaks a protocol that the target does not know any more. */
+    /** No client uses a protocol version that the target release has removed. */
     CLIENTS,
     /** No partition can be led by a replica that is out of sync. */
     UNCLEAN_ELECTION,
-    /** What makes a controlled shutdown slow for producers. */
+    /** Reports conditions that make a controlled shutdown delay producers. */
     SHUTDOWN,
-    /** Now is not busier than the recent past. */
+    /** Current traffic is not higher than recent traffic. */
     TRAFFIC,
-    /** What the upgrade takes for granted and no protocol shows. */
+    /** Lists the upgrade's assumptions that cannot be verified through the Kafka protocol. */
     ASSUMPTIONS,
     /** The lifecycle can read the status of every node, and every host has the target release. */
     HOSTS,
@@ -57,7 +57,7 @@ public enum PreflightCheck {
     CLIENT_BREAK;
 
     /**
-     * Returns the id to name the check by, in overrides and reports.
+     * Returns the id of the check, as used in overrides and reports.
      *
      * @return for example {@code unclean-election}
      */

@@ -11,13 +11,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What one preflight check found.
+ * The result of one preflight check.
  *
- * @param check which
- * @param severity how bad it is
- * @param saw what was seen, with values; a sentence for each thing
+ * @param check the check that produced this finding
+ * @param severity the severity of the finding
+ * @param saw the observations, with values; one sentence each
  * @param remedy what to do about it; empty if nothing is wrong
- * @param override why the caller continues all the same, if it was overridden; recorded with the run
+ * @param override the caller's reason for overriding the check, if any; recorded with the run
  */
 public record PreflightFinding(
         PreflightCheck check, Severity severity, List<String> saw, String remedy, Optional<String> override)
@@ -28,15 +28,15 @@ public record PreflightFinding(
      */
     static final String TOPICS = ". Topics: ";
 
-    /** How bad it is. */
+    /** The severity of a finding. */
     public enum Severity {
         /** Nothing is wrong. */
         PASSED,
-        /** Should be known before starting, and does not keep from it. */
+        /** Should be reviewed, but does not block the plan. */
         WARNING,
-        /** Keeps from starting, unless it is overridden. Also what could not be seen. */
+        /** Blocks the plan unless overridden. Also used when the required data could not be read. */
         FAILED,
-        /** Keeps from starting, and cannot be overridden: the upgrade could not work. */
+        /** Blocks the plan and cannot be overridden, because the upgrade could not succeed. */
         IMPOSSIBLE
     }
 
@@ -46,7 +46,7 @@ public record PreflightFinding(
     }
 
     /**
-     * Tells whether it keeps from starting.
+     * Returns whether this finding blocks the plan.
      *
      * @return {@code true} if it failed and was not overridden, or cannot be
      */
@@ -55,7 +55,7 @@ public record PreflightFinding(
     }
 
     /**
-     * Returns the finding as text for people.
+     * Returns the finding as human-readable text.
      *
      * @return a line, or several
      */

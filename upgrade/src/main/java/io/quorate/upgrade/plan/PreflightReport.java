@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What all preflight checks found.
+ * The results of all preflight checks.
  *
  * @param findings one for each check that was made, in the order of {@link PreflightCheck}
  */
@@ -19,7 +19,7 @@ public record PreflightReport(List<PreflightFinding> findings) {
     }
 
     /**
-     * Tells whether the upgrade may start.
+     * Returns whether the upgrade may start.
      *
      * @return {@code true} if nothing blocks it
      */
@@ -27,13 +27,13 @@ public record PreflightReport(List<PreflightFinding> findings) {
         return findings.stream().noneMatch(PreflightFinding::blocks);
     }
 
-    /** {@return what keeps from starting} */
+    /** {@return the findings that block the plan} */
     public List<PreflightFinding> blocking() {
         return findings.stream().filter(PreflightFinding::blocks).toList();
     }
 
     /**
-     * Returns what was overridden, for the record.
+     * Returns the overridden findings, for auditing.
      *
      * @return the findings that would block and were overridden
      */
@@ -41,7 +41,7 @@ public record PreflightReport(List<PreflightFinding> findings) {
         return findings.stream().filter(found -> found.override().isPresent()).toList();
     }
 
-    /** {@return the report as text for people; a line for each finding, those that passed too} */
+    /** {@return the report as human-readable text, with a line for each finding, including passed checks} */
     public String describe() {
         return findings.stream().map(PreflightFinding::describe).collect(Collectors.joining("\n"));
     }

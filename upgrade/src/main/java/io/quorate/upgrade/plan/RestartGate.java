@@ -13,15 +13,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Internal, public only for another package of Quorate: decides whether these nodes may be stopped now. The one
- * condition that every stop of an upgrade must pass, on metadata that was read a moment before. {@link RestartSafety}
- * answers; the gate adds which brokers the plan expects, as a cluster before Kafka 4.0 does not tell of those that are
- * fenced. Pure, and closed under subsets: what is allowed for a set is allowed for each part of it, as long as all of
- * it is up.
+ * Internal, public only for another package of Quorate: decides whether a set of nodes can be stopped now. Every stop in an upgrade must
+ * pass this check on fresh metadata. It delegates to {@link RestartSafety} and adds the brokers that the plan expects, because clusters
+ * before Kafka 4.0 do not report fenced brokers. It has no side effects. If a set of running nodes is safe to stop, so is every subset.
  *
- * @param era where the cluster keeps its metadata; there is no quorum to ask in the ZooKeeper era
- * @param brokers the nodes with replicas that the cluster is meant to have; one that is missing is down
- * @param policy how careful to be
+ * @param era ZooKeeper or KRaft; the quorum is not checked in ZooKeeper mode
+ * @param brokers the expected brokers; a missing one counts as down
+ * @param policy the safety policy for stopping nodes
  */
 public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
     /** Copies the nodes. */
@@ -32,11 +30,10 @@ public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
     /**
      * Checks nodes that would be down at the same time.
      *
-     * @param state the cluster as it was just seen; sections needed: brokers, topics, topic configs, and the quorum in the
-     *     KRaft era
+     * @param state a fresh cluster state with brokers, topics, topic configs and, in KRaft mode, the quorum
      * @param toStop the nodes to stop; at least one
      * @param alreadyDown nodes of the same wave that were stopped and are not back in every ISR yet; empty if none
-     * @return safe, or every reason why not
+     * @return the verdict, with every reason that blocks the stop
      * @throws IllegalArgumentException if {@code toStop} is empty
      */
     public GateVerdict check(ClusterState state, Set<Integer> toStop, Set<Integer> alreadyDown) {

@@ -8,32 +8,32 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How careful stopping nodes must be.
+ * The safety conditions that must hold before nodes are stopped.
  *
- * @param level what must be true of the partitions
- * @param isrMargin in-sync replicas that must stay beyond {@code min.insync.replicas}, 0 or more: with 1, a broker that
- *     dies while another is restarted stops no producer either
- * @param quorumRule what must be true of the controllers
+ * @param level the requirement for partitions
+ * @param isrMargin the number of in-sync replicas that must remain above {@code min.insync.replicas}, 0 or more. With 1, producers can
+ *     continue even if a broker fails while another is restarting
+ * @param quorumRule the requirement for the controller quorum
  * @param interruptibleTopics topics whose partitions may be offline, or refuse {@code acks=all}, while a node is down;
  *     for topics with replication factor 1, or as many replicas as {@code min.insync.replicas}
  */
 public record RestartPolicy(SafetyLevel level, int isrMargin, QuorumRule quorumRule, Set<String> interruptibleTopics) {
-    /** All partitions stay healthy, no margin for partitions, one voter more than the majority, no exceptions. */
+    /** The default: all partitions stay healthy, no ISR margin, one voter more than the majority, and no interruptible topics. */
     public static final RestartPolicy DEFAULT =
             new RestartPolicy(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 0, QuorumRule.MAJORITY_AND_ONE_MORE, Set.of());
 
-    /** How many voters that are caught up must stay when controllers are stopped. */
+    /** How many caught-up voters must remain while controllers are stopped. */
     public enum QuorumRule {
         /**
-         * One more than the majority, so that another controller may die meanwhile. A quorum of three has no voter to
-         * spare for that: there it is the majority. The default.
+         * One more than the majority, so that another controller can fail during the restart. A quorum of three has no spare voter, so it
+         * requires only the majority. This is the default.
          */
         MAJORITY_AND_ONE_MORE,
         /** The majority. */
         MAJORITY,
         /**
-         * None: while the controller is down no leader changes and no ISR changes. For clusters with one or two voters,
-         * which cannot be restarted otherwise.
+         * The quorum may be lost, so leaders and ISRs cannot change while the controller is down. Intended for clusters with one or two
+         * voters, which cannot be restarted otherwise.
          */
         MAY_BE_LOST
     }
@@ -61,7 +61,7 @@ public record RestartPolicy(SafetyLevel level, int isrMargin, QuorumRule quorumR
                 AvailabilityPolicy.Level.valueOf(level.name()), isrMargin, quorum, interruptibleTopics);
     }
 
-    /** {@return the policy in words for people} */
+    /** {@return the policy as human-readable text} */
     public String describe() {
         return level + ", ISR margin " + isrMargin + ", quorum " + quorumRule
                 + (interruptibleTopics.isEmpty() ? "" : ", may interrupt topics " + new TreeSet<>(interruptibleTopics));

@@ -16,15 +16,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Which brokers may be restarted together, so that all are done in few rounds.
+ * Groups brokers into waves that can restart together, to reduce the number of rounds.
  *
- * <p>A set of brokers is safe if it takes from no partition more in-sync replicas than it can spare; the fewest sets that
- * cover all brokers would be a colouring of a hypergraph, which is hard, so the sets are made greedily: once with the racks
- * as a hint, once with the most entangled brokers first, and the better one counts. Racks are only a hint: every set is
- * checked against where the replicas really are.
+ * <p>A wave is safe if no partition loses more in-sync replicas than it can spare. Finding the fewest waves is a hard hypergraph coloring
+ * problem, so two greedy passes run and the better result is used: one in rack order, and one with the most constrained brokers first.
+ * Racks are only a hint: every wave is checked against the actual replica assignment.
  *
  * @param waves broker ids, wave by wave, each in ascending order
- * @param count how many there are and how many there must be at least
+ * @param count the number of waves and its lower bound
  */
 public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
     /** Copies the waves. */
@@ -37,9 +36,9 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
      *
      * @param state the cluster; sections needed: brokers, topics, topic configs
      * @param brokers the brokers to restart
-     * @param policy how careful to be
+     * @param policy the safety policy for stopping nodes
      * @param parallelism how many may be down at the same time
-     * @return every broker in one wave
+     * @return the waves; each broker is in exactly one
      */
     public static RestartWaves of(
             ClusterState state, Set<Integer> brokers, RestartPolicy policy, Parallelism parallelism) {

@@ -11,33 +11,33 @@ import java.util.Optional;
 /**
  * One pass over the nodes of a cluster.
  *
- * @param purpose what it is for
- * @param version the release that is installed on every node; empty if the binaries stay
+ * @param purpose the purpose of the roll
+ * @param version the release that is installed on every node; empty if the binaries are unchanged
  * @param change what changes in the properties file of all its nodes; see {@link UpgradePlan#change(Roll, int)} for one node
  * @param waves the nodes, in order; each node that is restarted is in one wave
  */
 public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange change, List<Wave> waves) {
-    /** What a roll is for. */
+    /** The purpose of a roll. */
     public enum Purpose {
-        /** Replaces the binaries; in the ZooKeeper era with {@code inter.broker.protocol.version} pinned to the old one. */
+        /** Replaces the binaries; in ZooKeeper mode with {@code inter.broker.protocol.version} pinned to the old version. */
         BINARIES,
-        /** ZooKeeper era: removes the pin, so that brokers speak the new protocol. There is no way back from here. */
+        /** ZooKeeper mode: unpins {@code inter.broker.protocol.version}, so that brokers use the new protocol. Cannot be rolled back. */
         PROTOCOL,
-        /** ZooKeeper era: removes {@code log.message.format.version}, where it was set and still means something. */
+        /** ZooKeeper mode: removes {@code log.message.format.version} if it is set and still has an effect. */
         MESSAGE_FORMAT,
-        /** Restarts nodes whose binaries stay: another config, another JVM. */
+        /** Restarts nodes without changing their binaries, for example for a new config or JVM. */
         RESTART,
-        /** Puts the old binaries back. */
+        /** Restores the previous binaries. */
         BACK,
-        /** From ZooKeeper to KRaft: brokers let the quorum take over. */
+        /** KRaft migration: restarts the brokers in migration mode. */
         MIGRATION_MODE,
-        /** From ZooKeeper to KRaft: brokers use ZooKeeper no more. */
+        /** KRaft migration: restarts the brokers in KRaft mode. */
         KRAFT_MODE,
-        /** From ZooKeeper to KRaft: controllers use ZooKeeper no more. There is no way back from here. */
+        /** KRaft migration: restarts the controllers without ZooKeeper. Cannot be rolled back. */
         WITHOUT_ZOOKEEPER,
-        /** Back to ZooKeeper: brokers in KRaft mode get their settings of migration mode. */
+        /** Migration rollback: restarts KRaft brokers in migration mode. */
         BACK_TO_MIGRATION_MODE,
-        /** Back to ZooKeeper: brokers get the settings that they had before all. */
+        /** Migration rollback: restarts the brokers with their original settings. */
         BACK_TO_ZOOKEEPER_MODE
     }
 
@@ -55,7 +55,7 @@ public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange
         return waves.stream().flatMap(wave -> wave.steps().stream()).toList();
     }
 
-    /** {@return the roll in words for people} */
+    /** {@return the roll as human-readable text} */
     public String describe() {
         return Names.of(purpose)
                 + version.map(to -> " (" + to + ")").orElse("")

@@ -4,22 +4,22 @@ package io.quorate.upgrade.plan;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The way back from an upgrade, from a given place in it. */
+/** The steps that roll back an upgrade from a given point, or the reasons why that is impossible. */
 public sealed interface Rollback {
     /**
-     * Tells whether there is one.
+     * Returns whether a rollback is possible.
      *
      * @return {@code true} if it is known to work
      */
     boolean isPossible();
 
-    /** {@return the way back as text for people} */
+    /** {@return the rollback as human-readable text} */
     String describe();
 
     /**
-     * There is a way back.
+     * A rollback that can be executed.
      *
-     * @param steps what to do, in order; at least one
+     * @param steps the steps, in order; at least one
      */
     record Possible(List<RollbackStep> steps) implements Rollback {
         /** Copies the steps. */
@@ -39,9 +39,9 @@ public sealed interface Rollback {
     }
 
     /**
-     * There is none.
+     * Indicates that no rollback is possible.
      *
-     * @param reasons why not, with values
+     * @param reasons the reasons, with the relevant values
      */
     record Refused(List<String> reasons) implements Rollback {
         /** Copies the reasons. */

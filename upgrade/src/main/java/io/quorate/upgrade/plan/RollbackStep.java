@@ -3,15 +3,15 @@ package io.quorate.upgrade.plan;
 
 /** One step of a {@link Rollback}. */
 public sealed interface RollbackStep {
-    /** {@return the step in words for people} */
+    /** {@return the step as human-readable text} */
     String describe();
 
     /**
      * Lowers a feature level, as a safe downgrade that the controllers check.
      *
-     * @param feature its name
+     * @param feature the feature name
      * @param fromLevel the finalized level
-     * @param toLevel the level that the old release knows
+     * @param toLevel the level that the old release supports
      */
     record LowerFeature(String feature, int fromLevel, int toLevel) implements RollbackStep {
         @Override
@@ -21,8 +21,8 @@ public sealed interface RollbackStep {
     }
 
     /**
-     * Waits until every node has a metadata snapshot that ends after the last lowering: a node of the old release that
-     * replays the old record dies.
+     * Waits until every node has a metadata snapshot that ends after the last feature downgrade. A node of the old release crashes if it
+     * replays the earlier feature level record.
      *
      * <p>A snapshot is made every {@code metadata.log.max.snapshot.interval.ms}, 1 h by default.
      */
@@ -34,7 +34,7 @@ public sealed interface RollbackStep {
     }
 
     /**
-     * Puts the old binaries back, node by node.
+     * Restores the previous binaries, node by node.
      *
      * @param roll the pass over the nodes
      */

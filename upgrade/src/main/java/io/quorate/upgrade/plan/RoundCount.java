@@ -6,13 +6,13 @@ import io.quorate.internal.text.Text;
 /**
  * How many {@linkplain Wave waves} a roll over the brokers takes.
  *
- * @param predicted waves of the plan
- * @param lowerBound waves that no plan can do without: some partition has so many in-sync replicas and can spare so few
- *     of them at a time
- * @param bound where the lower bound comes from, in words
+ * @param predicted the number of waves in the plan
+ * @param lowerBound the minimum number of waves for any plan, given how many in-sync replicas each partition can spare and the parallelism
+ *     limit
+ * @param bound an explanation of the lower bound
  */
 public record RoundCount(int predicted, int lowerBound, String bound) {
-    /** {@return the count in words for people} */
+    /** {@return the count as human-readable text} */
     public String describe() {
         return Text.count(predicted, "wave") + ", minimum " + lowerBound + " (" + bound + ")";
     }

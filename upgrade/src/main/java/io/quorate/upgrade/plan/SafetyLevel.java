@@ -2,16 +2,16 @@
 package io.quorate.upgrade.plan;
 
 /**
- * What must be true of the partitions before nodes are stopped, from weak to strong. Each level demands what the weaker
- * ones demand, too. The first four follow Cloudera Manager's ladder for rolling restarts.
+ * The partition health required before nodes are stopped, from weakest to strongest. Each level includes the requirements of the weaker
+ * ones. The first four follow Cloudera Manager's rolling restart check levels.
  */
 public enum SafetyLevel {
     /**
-     * Nothing is checked, not even the quorum. For a cluster that serves nobody; on any other it loses availability, and
-     * with unclean leader election it loses data.
+     * Nothing is checked, not even the quorum. Only for a cluster without clients: otherwise it causes outages and, with unclean leader
+     * election, data loss.
      */
     NONE,
-    /** Every node that is not meant to be down is up, and the quorum keeps a majority that is caught up. */
+    /** No node is unexpectedly down, and a majority of the quorum remains caught up. */
     READY_FOR_REQUESTS,
     /**
      * Every partition that is available to {@code acks=all} now stays so. Partitions that are under min ISR already are
@@ -19,17 +19,17 @@ public enum SafetyLevel {
      */
     HEALTHY_PARTITIONS_STAY_HEALTHY,
     /**
-     * As before, and no partition with a replica on the nodes is under min ISR already: taking another of its replicas
-     * away would delay its recovery. The default.
+     * In addition, no partition with a replica on the nodes is under min ISR already: taking another of its replicas away would delay its
+     * recovery. The default.
      */
     ALL_PARTITIONS_STAY_HEALTHY,
-    /** As before, and every partition of the cluster has its full ISR. */
+    /** In addition, every partition of the cluster has its full ISR. */
     FULLY_REPLICATED;
 
     /**
-     * Tells whether this level demands what another one demands.
+     * Returns whether this level includes the requirements of another.
      *
-     * @param other the other one
+     * @param other the level to compare with
      * @return {@code true} if it is the same or stronger
      */
     public boolean demands(SafetyLevel other) {

@@ -4,11 +4,11 @@ package io.quorate.upgrade.plan;
 import java.time.Duration;
 
 /**
- * How busy a cluster is, by what was appended to its partitions.
+ * The load on a cluster, measured as the rate of records appended to its partitions.
  *
- * @param recordsPerSecondNow over the last minutes
- * @param recordsPerSecondBefore over the time before them
- * @param now how long the last minutes are
- * @param before how long the time before them is
+ * @param recordsPerSecondNow the rate in the recent window, which covers the last few minutes
+ * @param recordsPerSecondBefore the rate in the preceding window
+ * @param now the length of the recent window
+ * @param before the length of the preceding window
  */
 public record Traffic(double recordsPerSecondNow, double recordsPerSecondBefore, Duration now, Duration before) {}

@@ -111,7 +111,7 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the passes over the nodes, in order. Empty if the path is not open.
+     * Returns the passes over the nodes, in order. Empty if there is no direct upgrade path.
      *
      * @return the rolls
      */
@@ -167,7 +167,7 @@ public final class UpgradePlan implements Plan {
         return ids;
     }
 
-    /** {@return the role of each node by id, including the nodes that are not restarted; empty if the path is not open} */
+    /** {@return the role of each node by id, including the nodes that are not restarted; empty if there is no direct upgrade path} */
     public Map<Integer, NodeRole> roles() {
         return roles;
     }

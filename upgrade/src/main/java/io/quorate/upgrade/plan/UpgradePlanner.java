@@ -28,8 +28,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Plans an upgrade, or a rolling restart: {@code UpgradePlanner.targeting(request).plan(survey)}. The same survey and
- * request give the same plan. Pure; it changes nothing.
+ * Plans an upgrade, or a rolling restart: {@code UpgradePlanner.targeting(request).plan(survey)}. The same survey and request give the same
+ * plan. Planning has no side effects.
  */
 public final class UpgradePlanner {
     private final UpgradeRequest request;
@@ -41,9 +41,9 @@ public final class UpgradePlanner {
     }
 
     /**
-     * Returns a planner that knows the releases in the jar.
+     * Returns a planner that uses the built-in release table.
      *
-     * @param request what is wanted
+     * @param request the upgrade or restart request
      * @return the planner
      */
     public static UpgradePlanner targeting(UpgradeRequest request) {
@@ -51,10 +51,10 @@ public final class UpgradePlanner {
     }
 
     /**
-     * Returns a planner that knows other releases, too.
+     * Returns a planner that uses a custom release table.
      *
-     * @param request what is wanted
-     * @param table what is known of releases
+     * @param request the upgrade or restart request
+     * @param table the table of known releases
      * @return the planner
      */
     public static UpgradePlanner targeting(UpgradeRequest request, ReleaseTable table) {
@@ -62,10 +62,10 @@ public final class UpgradePlanner {
     }
 
     /**
-     * Plans.
+     * Plans the request for a cluster.
      *
-     * @param survey the cluster as it was seen
-     * @return the plan; one that must not be carried out says so ({@link UpgradePlan#isExecutable()}) and why
+     * @param survey the observed state of the cluster
+     * @return the plan; if {@link UpgradePlan#isExecutable()} is {@code false}, the plan reports why
      */
     public UpgradePlan plan(UpgradeSurvey survey) {
         ClusterNodes nodes = ClusterNodes.of(survey, request.controllers());

@@ -67,7 +67,7 @@ public final class UpgradeRequest {
     }
 
     /**
-     * Returns a builder for the restart step of a topology change. Each of its nodes gets a {@link ConfigChange}, which is judged, read
+     * Returns a builder for the restart step of a topology change. Each of its nodes gets a {@link ConfigChange}, which is validated, read
      * back and reverted like any other. Do not replace their properties files first, because a revert needs the old ones.
      *
      * @param change the change, whose earlier steps have ended
@@ -132,7 +132,7 @@ public final class UpgradeRequest {
     }
 
     /**
-     * Tells whether {@link Builder#onlyNodes} allows the restart of a node. The rolls of the plan say which are restarted.
+     * Returns whether {@link Builder#onlyNodes} allows the restart of a node. The rolls of the plan say which are restarted.
      *
      * @param nodeId the node
      * @return {@code false} if only other nodes were chosen

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** What the plan of an upgrade is based on: the cluster, and what its nodes and clients report. Immutable. */
+/** The inputs of an upgrade plan: the cluster state, and what its nodes and clients report. Immutable. */
 public final class UpgradeSurvey {
     private final ClusterState state;
     private final Era era;
@@ -82,8 +82,8 @@ public final class UpgradeSurvey {
     /**
      * Returns a builder.
      *
-     * @param state the cluster; all sections
-     * @param era where it keeps its metadata
+     * @param state the cluster state, with all sections
+     * @param era whether the cluster uses ZooKeeper or KRaft
      * @return the builder
      */
     public static Builder builder(ClusterState state, Era era) {
@@ -91,23 +91,23 @@ public final class UpgradeSurvey {
     }
 
     /**
-     * Returns the cluster.
+     * Returns the cluster state.
      *
-     * @return what was seen of it
+     * @return the observed state
      */
     public ClusterState state() {
         return state;
     }
 
-    /** {@return where the cluster keeps its metadata} */
+    /** {@return whether the cluster uses ZooKeeper or KRaft} */
     public Era era() {
         return era;
     }
 
     /**
-     * Returns what every node runs.
+     * Returns the release of every node.
      *
-     * @return versions by node id; unknown ones too
+     * @return versions by node id, including unknown ones
      */
     public Map<Integer, DetectedVersion> versions() {
         return versions;
@@ -121,18 +121,18 @@ public final class UpgradeSurvey {
     }
 
     /**
-     * Returns what brokers speak with each other.
+     * Returns the inter-broker protocol version of each broker.
      *
-     * @return protocols by node id; empty in the KRaft era
+     * @return protocols by node id; empty in KRaft mode
      */
     public Map<Integer, InterBrokerProtocol> protocols() {
         return protocols;
     }
 
     /**
-     * Returns what the machines say.
+     * Returns the facts that the hosts report.
      *
-     * @return facts by node id; empty if nobody can ask them
+     * @return facts by node id; empty without a lifecycle
      */
     public Map<Integer, HostFacts> hosts() {
         return hosts;
@@ -143,7 +143,7 @@ public final class UpgradeSurvey {
         return statuses;
     }
 
-    /** {@return by node id, what the set-up of its host prevents; empty without a lifecycle} */
+    /** {@return the host restrictions by node id; empty without a lifecycle} */
     public Map<Integer, Observed<HostLimits>> hostLimits() {
         return hostLimits;
     }
@@ -154,9 +154,9 @@ public final class UpgradeSurvey {
     }
 
     /**
-     * Returns the clients that Kafka 4.0 does not answer any more.
+     * Returns the clients that Kafka 4.0 no longer supports.
      *
-     * @return by node what it tells of them, a sentence for each client and kind of request
+     * @return by node id, one sentence for each client and request type
      */
     public Map<Integer, Observed<List<String>>> oldClients() {
         return oldClients;
@@ -172,20 +172,20 @@ public final class UpgradeSurvey {
         return hangingTransactions;
     }
 
-    /** {@return how busy the cluster is} */
+    /** {@return the cluster's produce traffic} */
     public Observed<Traffic> traffic() {
         return traffic;
     }
 
-    /** {@return the topics that hold records more than an hour ahead of the clock, which Kafka 4.0 refuses by default} */
+    /** {@return the topics with record timestamps more than an hour in the future, which Kafka 4.0 rejects by default} */
     public Observed<Set<String>> topicsAheadOfTheClock() {
         return topicsAheadOfTheClock;
     }
 
     /**
-     * Returns the broker that is the controller, in the ZooKeeper era.
+     * Returns the controller broker of a ZooKeeper cluster.
      *
-     * @return its node id; empty in the KRaft era, or if nobody said
+     * @return its node id; empty in KRaft mode, or if unknown
      */
     public OptionalInt zookeeperController() {
         return zookeeperController;
@@ -195,23 +195,23 @@ public final class UpgradeSurvey {
      * Returns the controllers that run with {@code zookeeper.metadata.migration.enable}: while there is one, the migration
      * from ZooKeeper to KRaft is not finalized.
      *
-     * @return their node ids; a gap for each controller that did not tell
+     * @return their node ids; a gap for each controller that did not report the setting
      */
     public Observed<Set<Integer>> migratingControllers() {
         return migratingControllers;
     }
 
-    /** {@return the controllers that Kafka has a registration of, including former ones; read only for an upgrade} */
+    /** {@return the registered controllers, including former ones; read only for an upgrade} */
     public Observed<Set<Integer>> registeredControllers() {
         return registeredControllers;
     }
 
-    /** {@return why the lifecycle cannot make the request's changes of settings} */
+    /** {@return why the lifecycle cannot apply the request's config changes} */
     public List<String> changeObstacles() {
         return changeObstacles;
     }
 
-    /** {@return by broker and key, the values from all sources, strongest first; read only for a request that changes settings} */
+    /** {@return by broker and key, the values from all sources in order of precedence; read only if the request changes settings} */
     public Map<Integer, Map<String, List<ConfigValue>>> brokerSettings() {
         return brokerSettings;
     }
@@ -276,7 +276,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets what every node runs. If not set, nothing is known.
+         * Sets the release of every node. If not set, the releases are unknown.
          *
          * @param byNode versions by node id
          * @return this builder
@@ -287,7 +287,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets what brokers speak with each other. If not set, nothing is known.
+         * Sets the inter-broker protocol version of each broker. If not set, the versions are unknown.
          *
          * @param byNode protocols by node id
          * @return this builder
@@ -298,7 +298,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets what the machines say. If not set, nothing is known.
+         * Sets the facts that the hosts report. If not set, there are none.
          *
          * @param byNode facts by node id
          * @return this builder
@@ -320,7 +320,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets what the set-up of each host prevents. If not set, hosts have no limits.
+         * Sets the restrictions of each host. If not set, hosts have no limits.
          *
          * @param byNode limits by node id
          * @return this builder
@@ -353,9 +353,9 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the clients that Kafka 4.0 does not answer any more. If not set, {@link HostFacts#deprecatedRequests} counts.
+         * Sets the clients that Kafka 4.0 no longer supports. If not set, {@link HostFacts#deprecatedRequests} is used.
          *
-         * @param byNode what each node tells of them
+         * @param byNode the client descriptions by node id
          * @return this builder
          */
         public Builder oldClients(Map<Integer, Observed<List<String>>> byNode) {
@@ -375,7 +375,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets how busy the cluster is. If not set, the section is unavailable.
+         * Sets the cluster's produce traffic. If not set, the section is unavailable.
          *
          * @param section the traffic
          * @return this builder
@@ -386,7 +386,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the topics that hold records more than an hour ahead of the clock. If not set, the plan only warns of such records.
+         * Sets the topics with record timestamps more than an hour in the future. If not set, the plan only warns of such records.
          *
          * @param section their names
          * @return this builder
@@ -397,7 +397,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the broker that is the controller, in the ZooKeeper era. If not set, no broker is kept for the end.
+         * Sets the controller broker of a ZooKeeper cluster, which restarts last. If not set, no broker is moved to the end.
          *
          * @param nodeId its node id
          * @return this builder
@@ -420,7 +420,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the controllers that Kafka has a registration of. If not set, the plan does not warn of former controllers.
+         * Sets the registered controllers. If not set, the plan does not warn of former controllers.
          *
          * @param value node ids
          * @return this builder
@@ -431,7 +431,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets why the lifecycle cannot make the request's changes of settings. If not set, no reason is known.
+         * Sets why the lifecycle cannot apply the request's config changes. If not set, no reason is known.
          *
          * @param value the reasons
          * @return this builder
@@ -444,7 +444,7 @@ public final class UpgradeSurvey {
         /**
          * Sets the values that brokers have from all sources. If not set, only the effective values in the state are known.
          *
-         * @param byBroker the values of each key, strongest first
+         * @param byBroker the values of each key, highest precedence first
          * @return this builder
          */
         public Builder brokerSettings(Map<Integer, Map<String, List<ConfigValue>>> byBroker) {

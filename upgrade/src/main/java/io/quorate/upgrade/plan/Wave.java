@@ -8,19 +8,18 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Nodes that are down at the same time. Which nodes really share a wave is decided again before every stop; the plan says
- * what is expected.
+ * A group of nodes that restart together. The waves in a plan are a forecast; the actual grouping is decided again before every stop.
  *
- * @param role what its nodes do; all the same
- * @param kind whether it is watched more closely
+ * @param role the role that all its nodes share
+ * @param kind whether this is a canary wave
  * @param steps the nodes, in the order in which they are stopped; at least one
  */
 public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {
-    /** Whether a wave is watched more closely. */
+    /** Distinguishes canary waves from regular ones. */
     public enum Kind {
-        /** The first node of its role: it goes alone, is watched longer, and may need somebody's approval. */
+        /** The first node of its role. It restarts alone, is monitored for longer, and may require approval. */
         CANARY,
-        /** Any other. */
+        /** Any wave that is not a canary. */
         REGULAR
     }
 
@@ -42,12 +41,12 @@ public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {
         }
     }
 
-    /** {@return the nodes; node ids in ascending order} */
+    /** {@return the node ids in ascending order} */
     public Set<Integer> nodeIds() {
         return steps.stream().map(NodeStep::nodeId).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** {@return the racks of its nodes; names in alphabetical order; nodes without a rack add none} */
+    /** {@return the racks of the nodes that have one, in alphabetical order} */
     public Set<String> racks() {
         return steps.stream()
                 .map(NodeStep::rack)
@@ -56,9 +55,9 @@ public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {
     }
 
     /**
-     * Returns the wave in words for people.
+     * Returns the wave as human-readable text.
      *
-     * @return for example {@code brokers [4, 7] of racks [b]}
+     * @return for example {@code broker 4, 7 (rack b)}
      */
     public String describe() {
         return (kind == Kind.CANARY ? "canary " : "")

@@ -1,7 +1,4 @@
-/**
- * Plans upgrades: checks, the order of the nodes, which of them may be down together, what cannot be undone, and the
- * way back. Nothing here changes a cluster.
- */
+/** Plans upgrades: preflight checks, node order, restart waves, irreversible steps and rollbacks. Nothing here changes a cluster. */
 @NullMarked
 package io.quorate.upgrade.plan;
 

@@ -7,17 +7,17 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * How long a node's turn took.
+ * The timing of one node's restart.
  *
  * @param nodeId the node
- * @param roll which roll it was, for example {@code BINARIES}
+ * @param roll the name of the roll, for example {@code BINARIES}
  * @param began when its stop began
- * @param stop from there until its process was gone
- * @param rejoin from then until it was back in every ISR: install, start, recovery
- * @param settle from then until the end of its turn: leaders, cooling down
+ * @param stop the time from {@code began} until the process exited
+ * @param rejoin the time from the exit until the node rejoined every ISR, including installation, startup and recovery
+ * @param settle the time from rejoining until the restart was complete, including leadership restoration and cool-down
  */
 public record NodeTiming(int nodeId, String roll, Instant began, Duration stop, Duration rejoin, Duration settle) {
-    /** {@return the times in words for people} */
+    /** {@return the times as human-readable text} */
     public String describe() {
         return "node " + nodeId + " (" + Names.of(roll) + "): stopped in " + Text.elapsedTenths(stop) + ", in sync "
                 + Text.elapsedTenths(rejoin) + " later, settled " + Text.elapsedTenths(settle) + " after that";

@@ -6,20 +6,20 @@ import io.quorate.upgrade.state.NodeState;
 import io.quorate.upgrade.state.RunPhase;
 import java.time.Instant;
 
-/** Something that happened in a run. */
+/** An event emitted by an upgrade, restart, rollback or migration. */
 public sealed interface UpgradeEvent {
-    /** {@return when it happened} */
+    /** {@return the time of the event} */
     Instant at();
 
-    /** {@return the event in words for people} */
+    /** {@return the event as human-readable text} */
     String describe();
 
     /**
-     * The run is at something else now.
+     * The run entered a new phase.
      *
-     * @param at when
-     * @param phase at what
-     * @param detail of it; may be empty
+     * @param at the time of the event
+     * @param phase the new phase
+     * @param detail additional information about the phase; may be empty
      */
     record PhaseEntered(Instant at, RunPhase phase, String detail) implements UpgradeEvent {
         @Override
@@ -29,10 +29,10 @@ public sealed interface UpgradeEvent {
     }
 
     /**
-     * A node is somewhere else in its turn.
+     * A node moved to another stage of its restart.
      *
-     * @param at when
-     * @param state where
+     * @param at the time of the event
+     * @param state the node's new state
      */
     record NodeChanged(Instant at, NodeState state) implements UpgradeEvent {
         @Override
@@ -42,9 +42,9 @@ public sealed interface UpgradeEvent {
     }
 
     /**
-     * The run waits, because it would not be safe to continue. Told when the reasons change, not at every look.
+     * The run is waiting because it is unsafe to continue. Emitted when the reasons change, not on every poll.
      *
-     * @param at when
+     * @param at the time of the event
      * @param why the reasons
      */
     record Holding(Instant at, String why) implements UpgradeEvent {
@@ -55,10 +55,10 @@ public sealed interface UpgradeEvent {
     }
 
     /**
-     * The run continues although something is not as it should be.
+     * A problem occurred that does not stop the run.
      *
-     * @param at when
-     * @param what is not
+     * @param at the time of the event
+     * @param what the warning message
      */
     record Warned(Instant at, String what) implements UpgradeEvent {
         @Override
@@ -68,10 +68,10 @@ public sealed interface UpgradeEvent {
     }
 
     /**
-     * Something was done that concerns no single node.
+     * The run performed an action that is not specific to one node.
      *
-     * @param at when
-     * @param what was done
+     * @param at the time of the event
+     * @param what a description of the action
      */
     record Noted(Instant at, String what) implements UpgradeEvent {
         @Override

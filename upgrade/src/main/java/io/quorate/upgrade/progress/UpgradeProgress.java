@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * How far a run has come.
+ * A snapshot of a run's progress.
  *
- * @param at when
- * @param phase what the run is at
- * @param control whether it continues by itself
- * @param waitingFor why it waits; empty if it does not
- * @param nodes where each node is in its turn, by node id
+ * @param at the time of the snapshot
+ * @param phase the current phase
+ * @param control whether the run is proceeding, paused or waiting
+ * @param waitingFor the reason for waiting; empty if the run is not waiting
+ * @param nodes the restart state of each node, ordered by node id
  */
 public record UpgradeProgress(
         Instant at, RunPhase phase, RunControl control, String waitingFor, List<NodeState> nodes) {
@@ -30,16 +30,16 @@ public record UpgradeProgress(
         nodes = List.copyOf(nodes);
     }
 
-    /** {@return how many nodes have had their turn in the roll that is going on; 0 or more} */
+    /** {@return the number of nodes that have completed their restart in the current roll} */
     public int done() {
         return (int)
                 nodes.stream().filter(node -> node.stage() == NodeStage.DONE).count();
     }
 
     /**
-     * Returns the progress as text for people.
+     * Returns the progress as human-readable text.
      *
-     * @return a line, and a line for each node
+     * @return a summary line, followed by a line for each node
      */
     public String describe() {
         return Names.of(phase) + (control == RunControl.RUNNING ? "" : " (" + Names.of(control) + ")") + ", " + done()

@@ -3,7 +3,7 @@ package io.quorate.upgrade.report;
 
 import io.quorate.upgrade.plan.UpgradePlan;
 
-/** A plan for the people who decide about it, as text or as a page. Immutable. */
+/** Renders an upgrade plan for review, as text or HTML. Immutable. */
 public final class UpgradePlanReport {
     private final UpgradePlan plan;
 
@@ -21,16 +21,16 @@ public final class UpgradePlanReport {
         return new UpgradePlanReport(plan);
     }
 
-    /** {@return the report as text for people} */
+    /** {@return the report as human-readable text} */
     public String describe() {
         return plan.describe();
     }
 
     /**
-     * Returns the report as a page: preflight, a timeline of the rolls with their waves by rack, what is finalized, where the
-     * point of no return lies, and the ways back.
+     * Returns the report as an HTML page: preflight results, a timeline of the rolls with their waves by rack, the finalization steps, the
+     * point of no return, and the rollbacks.
      *
-     * @return HTML that needs no other file
+     * @return a self-contained HTML document
      */
     public String html() {
         return new PlanPage(plan).write();

@@ -6,7 +6,7 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How an upgrade went, as text or as a page. Immutable. */
+/** Renders the results of an upgrade as text or HTML. Immutable. */
 public final class UpgradeRunReport {
     private final UpgradePlan plan;
     private final List<UpgradeResult> results;
@@ -19,8 +19,8 @@ public final class UpgradeRunReport {
     /**
      * Returns the report of a run.
      *
-     * @param plan what was to be done
-     * @param results how its parts ended, in order: rolls, finalization, the way back; at least one
+     * @param plan the plan that was executed
+     * @param results the result of each part, in order: rolls, finalization, rollback; at least one
      * @return the report
      * @throws IllegalArgumentException if there is no result
      */
@@ -31,16 +31,16 @@ public final class UpgradeRunReport {
         return new UpgradeRunReport(plan, results);
     }
 
-    /** {@return the report as text for people} */
+    /** {@return the report as human-readable text} */
     public String describe() {
         return results.stream().map(UpgradeResult::describe).collect(Collectors.joining("\n"));
     }
 
     /**
-     * Returns the report as a page: how it ended and why, when each node was stopped, back in sync and settled, warnings, and
-     * what was planned.
+     * Returns the report as an HTML page: the outcome and its reasons, when each node stopped, caught up and settled, the warnings, and the
+     * plan.
      *
-     * @return HTML that needs no other file
+     * @return a self-contained HTML document
      */
     public String html() {
         return new RunPage(plan, results).write();

@@ -1,6 +1,4 @@
-/**
- * Upgrade plans for people: as text, and as a page that needs no other file.
- */
+/** Human-readable upgrade reports, as text or self-contained HTML. */
 @NullMarked
 package io.quorate.upgrade.report;
 

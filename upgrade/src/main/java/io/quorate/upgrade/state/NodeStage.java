@@ -5,27 +5,27 @@ import io.quorate.upgrade.internal.Names;
 import java.util.Map;
 import java.util.Set;
 
-/** The stages of a node's turn in a roll, in order. */
+/** The stages of a node's restart in a roll, in order. */
 public enum NodeStage {
-    /** Its turn has not come. */
+    /** The node's restart has not begun. */
     WAITING,
-    /** It may be stopped now, and that it will be is written down. */
+    /** The node is safe to stop, and the intent to stop it is journaled. */
     SELECTED,
-    /** Its process is being ended. */
+    /** The process is shutting down. */
     STOPPING,
-    /** Its process is gone; binaries and configuration are being replaced. */
+    /** The process has exited; binaries and configuration are being replaced. */
     SWAPPING,
-    /** It is being started. */
+    /** The process is being started. */
     STARTING,
-    /** Its process runs; it has yet to be in the cluster, and in every ISR that it was in. */
+    /** The process is running, but has not yet rejoined the cluster and all its previous ISRs. */
     REJOINING,
-    /** It is back in sync, and its leaders are coming back to it. */
+    /** The node is back in sync and is regaining partition leadership. */
     LEADERS_RETURNING,
-    /** Everything is back; it is watched for a while. */
+    /** The node has fully recovered and is monitored during the cool-down. */
     COOLING_DOWN,
-    /** Its turn is over. */
+    /** The restart is complete. */
     DONE,
-    /** It could not be brought back, or not in time. */
+    /** The node failed to recover, or timed out. */
     FAILED;
 
     private static final Map<NodeStage, Set<NodeStage>> NEXT = Map.of(
@@ -41,17 +41,17 @@ public enum NodeStage {
             FAILED, Set.of(WAITING));
 
     /**
-     * Tells whether another stage may follow this one.
+     * Returns whether another stage may follow this one.
      *
-     * @param next the other one
-     * @return {@code true} if it may
+     * @param next the proposed next stage
+     * @return {@code true} if the transition is valid
      */
     public boolean mayBecome(NodeStage next) {
         return NEXT.getOrDefault(this, Set.of()).contains(next);
     }
 
     /**
-     * Tells whether the node is, or may be, out of service in this stage.
+     * Returns whether the node is, or may be, out of service in this stage.
      *
      * @return {@code true} from the stop until it is back in sync, and after a failure
      */
@@ -63,7 +63,7 @@ public enum NodeStage {
     }
 
     /**
-     * Returns the stage in words for people.
+     * Returns the stage as human-readable text.
      *
      * @return for example {@code leaders returning}
      */

@@ -5,15 +5,15 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * Where a node is in its turn.
+ * The state of a node's restart.
  *
  * @param nodeId the node
- * @param stage where
- * @param since since when
- * @param detail what it waits for, or went wrong; may be empty
+ * @param stage the current stage
+ * @param since when the node entered the stage
+ * @param detail the reason for a wait or failure; may be empty
  */
 public record NodeState(int nodeId, NodeStage stage, Instant since, String detail) {
-    /** Checks the values. */
+    /** Validates the components. */
     public NodeState {
         Objects.requireNonNull(stage, "stage");
         Objects.requireNonNull(since, "since");
@@ -21,24 +21,24 @@ public record NodeState(int nodeId, NodeStage stage, Instant since, String detai
     }
 
     /**
-     * Returns the state of a node whose turn has not come.
+     * Returns the state of a node whose restart has not begun.
      *
      * @param nodeId the node
-     * @param now since when
-     * @return waiting
+     * @param now when the node entered the stage
+     * @return a state in stage {@code WAITING}
      */
     public static NodeState waiting(int nodeId, Instant now) {
         return new NodeState(nodeId, NodeStage.WAITING, now, "");
     }
 
     /**
-     * Returns the state that follows.
+     * Returns the state after a transition to another stage.
      *
      * @param next the next stage
-     * @param now since when
-     * @param why what it waits for, or went wrong; may be empty
-     * @return the state that follows
-     * @throws IllegalStateException if that stage may not follow
+     * @param now when the node entered the stage
+     * @param why the reason for a wait or failure; may be empty
+     * @return the new state
+     * @throws IllegalStateException if the transition is invalid
      */
     public NodeState to(NodeStage next, Instant now, String why) {
         if (!stage.mayBecome(next)) {
@@ -48,16 +48,16 @@ public record NodeState(int nodeId, NodeStage stage, Instant since, String detai
     }
 
     /**
-     * Returns the same stage with another detail.
+     * Returns a copy with a different detail message.
      *
-     * @param why what it waits for
+     * @param why the reason for waiting
      * @return the state
      */
     public NodeState saying(String why) {
         return new NodeState(nodeId, stage, since, why);
     }
 
-    /** {@return the state in words for people} */
+    /** {@return the state as human-readable text} */
     public String describe() {
         return "node " + nodeId + ": " + stage.describe() + (detail.isEmpty() ? "" : ", " + detail);
     }

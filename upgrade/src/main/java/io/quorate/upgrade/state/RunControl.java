@@ -3,14 +3,14 @@ package io.quorate.upgrade.state;
 
 /** Whether a run is proceeding, or what it is waiting for. */
 public enum RunControl {
-    /** It does. */
+    /** The run is proceeding. */
     RUNNING,
-    /** It was asked to pause, and brings the nodes that are down back first. */
+    /** A pause was requested; the run first completes the restarts in progress. */
     PAUSING,
-    /** It waits to be resumed. Every node is up. */
+    /** The run is paused until it is resumed. Every node is up. */
     PAUSED,
-    /** It waits for somebody's approval after the first node of a role. Every node is up. */
+    /** The run is waiting for approval after the first node of a role. Every node is up. */
     AWAITING_APPROVAL,
-    /** It waits until the next nodes may be stopped. */
+    /** The run is waiting until the next nodes can be stopped safely. */
     AT_GATE
 }

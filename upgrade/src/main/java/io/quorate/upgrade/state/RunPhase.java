@@ -3,16 +3,16 @@ package io.quorate.upgrade.state;
 
 /** The phases of a run. */
 public enum RunPhase {
-    /** Looks at the cluster, and writes down what it must be like afterwards. */
+    /** Observes the cluster and records a baseline for later verification. */
     PREPARING,
-    /** Takes one wave of nodes after the other. */
+    /** Restarts the nodes, wave by wave. */
     ROLLING,
-    /** Compares the cluster with what was written down. */
+    /** Compares the cluster with the baseline. */
     VERIFYING,
-    /** Raises feature levels, or takes the pin of the protocol away. */
+    /** Raises feature levels, or unpins {@code inter.broker.protocol.version}. */
     FINALIZING,
-    /** Goes back to the old release. */
+    /** Restores the previous release. */
     ROLLING_BACK,
-    /** Does nothing any more. */
+    /** The run has ended. */
     ENDED
 }

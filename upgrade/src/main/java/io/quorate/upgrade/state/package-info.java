@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The states of a node and of a run during an upgrade, and which can follow which.
- */
+/** The states of a node and of a run during an upgrade, and their valid transitions. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.upgrade.state;

@@ -62,7 +62,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
     /**
      * Creates a lifecycle.
      *
-     * @param cluster whose nodes are child processes of this JVM
+     * @param cluster a cluster whose nodes are child processes of this JVM
      */
     public TestClusterLifecycle(TestCluster cluster) {
         this.cluster = cluster;
@@ -167,7 +167,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         cluster.launch(nodeId);
     }
 
-    /** Controllers have to be placed ({@link TestCluster#placeNode}) before: only then their ports are known. */
+    /** Supports migration. Add the controllers with {@link TestCluster#placeNode} first, so that their ports are known. */
     @Override
     public Optional<String> migrationObstacle() {
         return Optional.empty();

@@ -60,7 +60,7 @@ public final class TestClusterMigration {
      *
      * @param cluster a cluster with ZooKeeper
      * @param lifecycle stops and starts its nodes, usually a {@link TestClusterLifecycle}
-     * @param controllers how many; with fewer than three, the plan accepts that a restart loses the quorum
+     * @param controllers the number of controllers; with fewer than three, the plan accepts that a restart loses the quorum
      * @throws IllegalArgumentException if the cluster has no ZooKeeper, or there is no controller
      */
     public TestClusterMigration(TestCluster cluster, BrokerLifecycle lifecycle, int controllers) {
@@ -149,7 +149,7 @@ public final class TestClusterMigration {
      * Reads the phase with Kafka's protocol alone, without a lifecycle or ZooKeeper.
      *
      * @return the phase
-     * @throws IllegalStateException if nodes contradict each other, or do not tell
+     * @throws IllegalStateException if nodes contradict each other, or do not respond
      */
     public MigrationPhase phaseByAdmin() {
         var signs = observer().build().signs(brokers);
@@ -158,7 +158,7 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Observes the cluster, and plans.
+     * Observes the cluster and plans the migration.
      *
      * @return the plan
      */

@@ -4,13 +4,12 @@ package io.quorate.upgrade.version;
 import java.util.Optional;
 
 /**
- * What is known of the software that one node runs. What is not known stays unknown: a plan can still be made with it,
- * but no feature level is finalized.
+ * The detected Kafka version of one node. An unknown version is never guessed: a plan can still be made, but no feature level is finalized.
  *
  * @param nodeId the node
- * @param line the minor release, or empty if nobody could tell
- * @param exact the release with its patch number; the protocol never tells it, the node's lifecycle may
- * @param evidence what the answer rests on, or why there is none
+ * @param line the minor release, or empty if unknown
+ * @param exact the release with its patch number, which the lifecycle may report but the Kafka protocol does not
+ * @param evidence how the version was determined, or why it is unknown
  */
 public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<KafkaVersion> exact, String evidence) {
     /**
@@ -26,11 +25,11 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
     }
 
     /**
-     * The protocol told the minor release.
+     * Returns a version whose minor release was detected through the Kafka protocol.
      *
      * @param nodeId the node
      * @param line the minor release
-     * @param evidence what it was seen by
+     * @param evidence how the version was determined
      * @return the version without its patch number
      */
     public static DetectedVersion ofLine(int nodeId, ReleaseLine line, String evidence) {
@@ -38,11 +37,11 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
     }
 
     /**
-     * Somebody who knows the node's files told the release.
+     * Returns an exact version, as reported by a source with access to the node's files.
      *
      * @param nodeId the node
      * @param version the release
-     * @param evidence who told
+     * @param evidence how the version was determined
      * @return the version
      */
     public static DetectedVersion ofExact(int nodeId, KafkaVersion version, String evidence) {
@@ -50,10 +49,10 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
     }
 
     /**
-     * Nobody could tell.
+     * Returns a version that could not be determined.
      *
      * @param nodeId the node
-     * @param why what was tried and what came back
+     * @param why the detection attempts and their results
      * @return an unknown version
      */
     public static DetectedVersion unknown(int nodeId, String why) {
@@ -61,7 +60,7 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
     }
 
     /**
-     * Returns the version as a word for people.
+     * Returns the version as human-readable text.
      *
      * @return for example {@code 4.3.1}, {@code 4.3.x} or {@code unknown}
      */

@@ -2,14 +2,14 @@
 package io.quorate.upgrade.version;
 
 /**
- * What is known of one level of a feature beside {@code metadata.version}.
+ * Describes one level of a feature other than {@code metadata.version}.
  *
- * @param feature its name
+ * @param feature the feature name
  * @param level the level
- * @param defaultFrom the {@code metadata.version} from which a new cluster has it
- * @param needs the {@code metadata.version} that it cannot do without
+ * @param defaultFrom the {@code metadata.version} from which new clusters enable this level by default
+ * @param needs the minimum {@code metadata.version} that this level requires
  * @param handling how an upgrade treats it
- * @param note what it does, in words
+ * @param note a description of the level's effect
  */
 public record FeatureLevel(String feature, int level, int defaultFrom, int needs, Handling handling, String note) {
     /** How an upgrade treats a level. */

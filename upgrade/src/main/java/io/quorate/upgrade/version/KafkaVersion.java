@@ -8,12 +8,11 @@ import java.util.regex.Pattern;
 /**
  * A release of Kafka: major, minor and patch, for example 4.3.1. Ordered from old to new.
  *
- * <p>Only final releases of the numbering since 1.0 are versions here; release candidates and vendors' suffixes are not,
- * because nothing is known of what is in them.
+ * <p>Only final releases since 1.0 are supported. Release candidates and vendor suffixes are rejected, because their contents are unknown.
  *
- * @param major 1 or more
- * @param minor 0 or more
- * @param patch 0 or more
+ * @param major the major number; at least 1
+ * @param minor the minor number; at least 0
+ * @param patch the patch number; at least 0
  */
 public record KafkaVersion(int major, int minor, int patch) implements Comparable<KafkaVersion> {
     private static final Pattern FORM = Pattern.compile("([1-9][0-9]{0,2})\\.([0-9]{1,3})\\.([0-9]{1,3})");
@@ -35,11 +34,11 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     }
 
     /**
-     * Reads a version.
+     * Parses a version.
      *
      * @param text for example {@code 4.3.1}
      * @return the version
-     * @throws IllegalArgumentException if the text is not three numbers with points between them
+     * @throws IllegalArgumentException if the text is not three dot-separated numbers
      */
     public static KafkaVersion of(String text) {
         Matcher form = FORM.matcher(text);
@@ -66,9 +65,9 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     }
 
     /**
-     * Tells whether this version is the other one or newer.
+     * Returns whether this version is the other one or newer.
      *
-     * @param other the other one
+     * @param other the version to compare with
      * @return {@code true} if it is not older
      */
     public boolean isAtLeast(KafkaVersion other) {
@@ -76,10 +75,10 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     }
 
     /**
-     * Tells whether two versions differ in their patch number only. Such an upgrade changes no protocol, no metadata and
-     * no feature level.
+     * Returns whether two versions differ in their patch number only. Such an upgrade changes no protocol, no metadata and no feature
+     * level.
      *
-     * @param other the other one
+     * @param other the version to compare with
      * @return {@code true} if major and minor are the same
      */
     public boolean isPatchOf(KafkaVersion other) {

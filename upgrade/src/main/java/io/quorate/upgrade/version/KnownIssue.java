@@ -5,17 +5,17 @@ import io.quorate.result.Finding;
 import java.util.Optional;
 
 /**
- * Something that is wrong with released versions, or with the way to them: {@code KAFKA-20322} breaks transactions while nodes of 4.2.0
- * run beside older ones, and only then.
+ * A known bug in a range of Kafka releases, or in upgrades to them. For example, {@code KAFKA-20322} breaks transactions only while 4.2.0
+ * nodes run alongside older ones.
  *
- * @param from the first with it
- * @param to the last with it
- * @param era only clusters that keep their metadata there; empty for both
- * @param severity how bad it is for an upgrade
- * @param id where it is described, for example {@code KAFKA-15353}
- * @param instead the first release without it
- * @param what what goes wrong
- * @param upgradeFromBefore only upgrades have it that come from a release before this one; empty if every cluster has it
+ * @param from the first affected release
+ * @param to the last affected release
+ * @param era the affected metadata mode; empty if both are affected
+ * @param severity the impact on an upgrade
+ * @param id the issue id, for example {@code KAFKA-15353}
+ * @param instead the first release with the fix
+ * @param what a description of the bug
+ * @param upgradeFromBefore if present, only upgrades from a release older than this one are affected; if empty, every cluster is
  */
 public record KnownIssue(
         KafkaVersion from,
@@ -28,16 +28,16 @@ public record KnownIssue(
         Optional<KafkaVersion> upgradeFromBefore)
         implements Finding {
     /**
-     * Something that is wrong wherever a cluster comes from.
+     * Creates an issue that applies regardless of the source release.
      *
-     * @param from the first with it
-     * @param to the last with it
-     * @param era only clusters that keep their metadata there; empty for both
-     * @param severity how bad it is for an upgrade
-     * @param id where it is described
-     * @param instead the first release without it
-     * @param what what goes wrong
-     * @deprecated use the constructor that says from where upgrades have it
+     * @param from the first affected release
+     * @param to the last affected release
+     * @param era the affected metadata mode; empty if both are affected
+     * @param severity the impact on an upgrade
+     * @param id the issue id
+     * @param instead the first release with the fix
+     * @param what a description of the bug
+     * @deprecated use the constructor that takes {@code upgradeFromBefore}
      */
     @Deprecated
     public KnownIssue(
@@ -51,32 +51,32 @@ public record KnownIssue(
         this(from, to, era, severity, id, instead, what, Optional.empty());
     }
 
-    /** How bad it is for an upgrade. */
+    /** The impact of an issue on an upgrade. */
     public enum Severity {
-        /** Brokers should not run it. */
+        /** Brokers should not run an affected release. */
         BAD,
-        /** Good to know. */
+        /** Informational; reported as a warning. */
         NOTE
     }
 
     /**
-     * Tells whether a release has it.
+     * Returns whether this issue affects a release.
      *
      * @param version the release
-     * @param in where the cluster keeps its metadata
-     * @return {@code true} if it does
+     * @param in whether the cluster uses ZooKeeper or KRaft
+     * @return {@code true} if it is affected
      */
     public boolean concerns(KafkaVersion version, Era in) {
         return version.isAtLeast(from) && to.isAtLeast(version) && era.orElse(in) == in;
     }
 
     /**
-     * Tells whether an upgrade has it.
+     * Returns whether this issue affects an upgrade.
      *
-     * @param oldest what the oldest node runs now; empty if nobody knows, which counts as concerned
+     * @param oldest the oldest release that any node runs; empty if unknown, which counts as affected
      * @param target the release
-     * @param in where the cluster keeps its metadata
-     * @return {@code true} if it does
+     * @param in whether the cluster uses ZooKeeper or KRaft
+     * @return {@code true} if it is affected
      */
     public boolean concerns(Optional<ReleaseLine> oldest, KafkaVersion target, Era in) {
         boolean onTheWay = upgradeFromBefore.isEmpty()
@@ -85,7 +85,7 @@ public record KnownIssue(
         return onTheWay && concerns(target, in);
     }
 
-    /** {@return the issue as text for people; a sentence} */
+    /** {@return the issue as a human-readable sentence} */
     public String describe() {
         return what + " (" + id + "); use " + instead + " or newer.";
     }

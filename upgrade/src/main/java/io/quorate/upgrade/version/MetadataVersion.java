@@ -4,9 +4,9 @@ package io.quorate.upgrade.version;
 /**
  * A level of the feature {@code metadata.version}.
  *
- * @param level the number that is finalized
- * @param name what people call it, for example {@code 4.3-IV0}
- * @param changesMetadata {@code true} if it writes records that older releases cannot read: then it cannot be lowered past
+ * @param level the numeric feature level
+ * @param name the version name, for example {@code 4.3-IV0}
+ * @param changesMetadata {@code true} if it writes records that older releases cannot read, which prevents a downgrade below this level
  */
 public record MetadataVersion(int level, String name, boolean changesMetadata) {
     @Override

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Where a cluster stands, for the question where it can go.
+ * The current versions of a cluster, used to find its upgrade path.
  *
- * @param era where it keeps its metadata
- * @param nodes what every node runs
- * @param finalized the finalized feature levels; empty if they could not be read, which no KRaft cluster gets past
- * @param protocols the {@code inter.broker.protocol.version} that each broker speaks now, by node id; ZooKeeper era only
+ * @param era whether the cluster uses ZooKeeper or KRaft
+ * @param nodes the release of each node, by node id
+ * @param finalized the finalized feature levels; empty if they could not be read, which blocks the upgrade of a KRaft cluster
+ * @param protocols the {@code inter.broker.protocol.version} that each broker uses, by node id; ZooKeeper mode only
  * @param maxLogDirs the largest number of log dirs of a broker; empty if not known
  */
 public record PathQuery(
@@ -28,10 +28,10 @@ public record PathQuery(
     }
 
     /**
-     * Returns the minor release that a protocol came with.
+     * Returns the minor release that introduced an inter-broker protocol version.
      *
      * @param protocol for example {@code 2.8-IV1} or {@code 2.8}
-     * @return the minor release, or empty if the text is none of Kafka's
+     * @return the minor release, or empty if the text is not a valid protocol version
      */
     public static Optional<ReleaseLine> protocolLine(String protocol) {
         String[] parts = protocol.split("[.-]", -1);

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What is known of a minor release.
+ * The protocol, feature and Java versions that a minor release supports.
  *
- * @param line which
+ * @param line the minor release
  * @param newestProtocol its newest {@code inter.broker.protocol.version}; empty from 4.0 on
- * @param minMetadataVersion the lowest {@code metadata.version} that it starts with; empty before KRaft was ready (3.3)
- * @param maxMetadataVersion the highest that it supports for production, which it also takes for a new cluster
- * @param java the lowest Java that its brokers run on
- * @param maxFeatureLevels the highest level of the other features; one that is not in it is not supported
+ * @param minMetadataVersion the lowest {@code metadata.version} that it supports; empty before KRaft was production-ready (3.3)
+ * @param maxMetadataVersion the highest production {@code metadata.version}, which is also the default for a new cluster
+ * @param java the minimum Java version for brokers
+ * @param maxFeatureLevels the highest supported level of each other feature; absent features are unsupported
  */
 public record ReleaseFacts(
         ReleaseLine line,
@@ -28,10 +28,10 @@ public record ReleaseFacts(
     }
 
     /**
-     * Returns the highest level of a feature that this release knows.
+     * Returns the highest level of a feature that this release supports.
      *
-     * @param feature its name
-     * @return the level; 0 if it does not know the feature
+     * @param feature the feature name
+     * @return the level; 0 if the feature is unsupported
      */
     public int maxLevel(String feature) {
         return ReleaseTable.METADATA_VERSION.equals(feature)

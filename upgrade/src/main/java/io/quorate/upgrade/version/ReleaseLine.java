@@ -6,11 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A minor release of Kafka with all its patch releases, for example 4.3. This is what the protocol tells of a node's
- * software: patch releases change no protocol, so nobody can see them from outside.
+ * A minor release of Kafka with all its patch releases, for example 4.3. The Kafka protocol reveals only this much of a node's version,
+ * because patch releases do not change the protocol.
  *
- * @param major 1 or more
- * @param minor 0 or more
+ * @param major the major number; at least 1
+ * @param minor the minor number; at least 0
  */
 public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLine> {
     private static final Pattern FORM = Pattern.compile("([1-9][0-9]{0,2})\\.([0-9]{1,3})");
@@ -31,11 +31,11 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
     }
 
     /**
-     * Reads a minor release.
+     * Parses a minor release.
      *
      * @param text for example {@code 4.3}
      * @return the minor release
-     * @throws IllegalArgumentException if the text is not two numbers with a point between them
+     * @throws IllegalArgumentException if the text is not two dot-separated numbers
      */
     public static ReleaseLine of(String text) {
         Matcher form = FORM.matcher(text);
@@ -52,9 +52,9 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
     }
 
     /**
-     * Tells whether this minor release is the other one or newer.
+     * Returns whether this minor release is the other one or newer.
      *
-     * @param other the other one
+     * @param other the version to compare with
      * @return {@code true} if it is not older
      */
     public boolean isAtLeast(ReleaseLine other) {

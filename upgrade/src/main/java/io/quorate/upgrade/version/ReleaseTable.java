@@ -13,18 +13,17 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * What is known of Kafka's releases: metadata versions, feature levels, protocols, issues. Read from data in the jar that
- * was taken from the released jars of Kafka and compared with real brokers; what came out later can be added with
- * {@link #toBuilder()}. Immutable.
+ * The table of known Kafka releases: metadata versions, feature levels, protocol versions and known issues. The built-in data was extracted
+ * from Kafka's release jars and checked against real brokers. Add later releases with {@link #toBuilder()}. Immutable.
  */
 public final class ReleaseTable {
-    /** The feature whose level every node must know. */
+    /** The feature whose level every node must support. */
     public static final String METADATA_VERSION = "metadata.version";
 
     /** The feature that makes the quorum dynamic. */
     public static final String KRAFT_VERSION = "kraft.version";
 
-    /** The feature that keeps eligible leader replicas. */
+    /** The feature that enables eligible leader replicas. */
     public static final String ELR_VERSION = "eligible.leader.replicas.version";
 
     private final NavigableMap<ReleaseLine, ReleaseFacts> releases;
@@ -41,7 +40,7 @@ public final class ReleaseTable {
         this.issues = List.copyOf(builder.issues);
     }
 
-    /** {@return the table in the jar, with releases 2.1 to 4.4} */
+    /** {@return the built-in table, with releases 2.1 to 4.4} */
     public static ReleaseTable builtIn() {
         return BuiltIn.TABLE;
     }
@@ -67,16 +66,16 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns what is known of a minor release.
+     * Returns the facts about a minor release.
      *
-     * @param line which
+     * @param line the minor release
      * @return the facts, or empty if it is not in the table
      */
     public Optional<ReleaseFacts> release(ReleaseLine line) {
         return Optional.ofNullable(releases.get(line));
     }
 
-    /** {@return all minor releases; from old to new} */
+    /** {@return all minor releases, oldest first} */
     public Collection<ReleaseFacts> releases() {
         return List.copyOf(releases.values());
     }
@@ -85,7 +84,7 @@ public final class ReleaseTable {
      * Returns a metadata version.
      *
      * @param level its level
-     * @return what is known of it, or empty if it is not in the table
+     * @return the metadata version, or empty if it is not in the table
      */
     public Optional<MetadataVersion> metadataVersion(int level) {
         return Optional.ofNullable(metadataVersions.get(level));
@@ -105,10 +104,10 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns the release that supports metadata versions up to a level, which tells the software of a node.
+     * Identifies a node's release by the highest metadata version that it supports.
      *
      * @param maxLevel the highest level that the node supports
-     * @return the minor release, or empty if none has that level for its highest
+     * @return the minor release, or empty if none matches
      */
     public Optional<ReleaseLine> lineOfMaxMetadataVersion(int maxLevel) {
         return releases.values().stream()
@@ -118,10 +117,10 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns the release whose newest inter-broker protocol is the given one, which tells the software of a node.
+     * Identifies a node's release by the newest inter-broker protocol version that it supports.
      *
      * @param protocol for example {@code 3.5-IV2}
-     * @return the minor release, or empty if none has that protocol for its newest
+     * @return the minor release, or empty if none matches
      */
     public Optional<ReleaseLine> lineOfNewestProtocol(String protocol) {
         return releases.values().stream()
@@ -131,12 +130,12 @@ public final class ReleaseTable {
     }
 
     /**
-     * Tells whether {@code metadata.version} can be lowered from one level to another: no level on the way down wrote
-     * records that older ones cannot read.
+     * Returns whether {@code metadata.version} can be lowered from one level to another. This requires that none of the levels being undone
+     * writes records that older releases cannot read.
      *
      * @param from the finalized level
      * @param to the lower level
-     * @return {@code false} also if a level on the way is not in the table
+     * @return whether the downgrade is possible; {@code false} if any level being undone is not in the table
      */
     public boolean canLowerMetadataVersion(int from, int to) {
         for (int level = from; level > to; level--) {
@@ -149,7 +148,7 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns the levels of features beside {@code metadata.version}, the earliest first.
+     * Returns the levels of features other than {@code metadata.version}, the earliest first.
      *
      * @return the levels
      */
@@ -158,10 +157,10 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns what is wrong with a release, wherever a cluster comes from.
+     * Returns the known issues of a release that apply regardless of the source release.
      *
      * @param version the release
-     * @param era where the cluster keeps its metadata
+     * @param era whether the cluster uses ZooKeeper or KRaft
      * @return the issues
      */
     public List<KnownIssue> issues(KafkaVersion version, Era era) {
@@ -171,11 +170,11 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns what is wrong with a release for those who upgrade to it.
+     * Returns the known issues that affect an upgrade to a release.
      *
-     * @param oldest what the oldest node runs now, if that is known
+     * @param oldest the oldest release that any node runs, if known
      * @param target the release
-     * @param era where the cluster keeps its metadata
+     * @param era whether the cluster uses ZooKeeper or KRaft
      * @return the issues
      */
     public List<KnownIssue> issues(Optional<ReleaseLine> oldest, KafkaVersion target, Era era) {
@@ -194,9 +193,10 @@ public final class ReleaseTable {
         private Builder() {}
 
         /**
-         * Adds a minor release, or replaces what is known of it. If not set, it is unknown, and no plan goes there.
+         * Adds or replaces a minor release. A release that is not in the table cannot be an upgrade target, except for a later minor
+         * release of the newest major version, which is planned like the newest known release.
          *
-         * @param facts what is known
+         * @param facts the facts about the release
          * @return this builder
          */
         public Builder release(ReleaseFacts facts) {
@@ -205,9 +205,9 @@ public final class ReleaseTable {
         }
 
         /**
-         * Adds a metadata version, or replaces it. If not set, nothing is lowered past it.
+         * Adds or replaces a metadata version. A downgrade cannot cross a version that is not in the table.
          *
-         * @param version what is known
+         * @param version the metadata version
          * @return this builder
          */
         public Builder metadataVersion(MetadataVersion version) {
@@ -216,9 +216,9 @@ public final class ReleaseTable {
         }
 
         /**
-         * Adds a level of a feature, or replaces it. If not set, it is not finalized.
+         * Adds or replaces a feature level. A level that is not in the table is not finalized.
          *
-         * @param level what is known
+         * @param level the feature level
          * @return this builder
          */
         public Builder feature(FeatureLevel level) {
@@ -227,9 +227,9 @@ public final class ReleaseTable {
         }
 
         /**
-         * Adds an issue. If not set, nobody warns of it.
+         * Adds a known issue. Plans warn only of issues that are in the table.
          *
-         * @param issue what is wrong
+         * @param issue the issue
          * @return this builder
          */
         public Builder issue(KnownIssue issue) {

@@ -3,24 +3,24 @@ package io.quorate.upgrade.version;
 
 import java.util.List;
 
-/** What is known about going from one release to another. */
+/** Describes whether and how a cluster can be upgraded from one release to another. */
 public sealed interface UpgradePath {
     /**
-     * Tells whether it can be gone now, with one plan.
+     * Returns whether a single plan can reach the target now.
      *
-     * @return {@code true} if it is direct
+     * @return {@code true} if the upgrade is direct, or the release is unchanged
      */
     boolean isOpen();
 
-    /** {@return the path in words for people; a sentence, with the way round where there is one} */
+    /** {@return the path as a human-readable sentence, including the workaround if there is one} */
     String describe();
 
     /**
-     * The nodes can go straight from one to the other.
+     * The nodes can be upgraded directly to the target.
      *
      * @param from the oldest release that a node runs
-     * @param to the release that all are to run
-     * @param notes what to know about it
+     * @param to the target release
+     * @param notes remarks for the operator
      */
     record Direct(ReleaseLine from, KafkaVersion to, List<String> notes) implements UpgradePath {
         /** Copies the notes. */
@@ -40,12 +40,12 @@ public sealed interface UpgradePath {
     }
 
     /**
-     * The nodes must stop over somewhere: that is a plan of its own, and then another.
+     * The upgrade needs an intermediate step, such as a bridge release, which is planned separately.
      *
      * @param from the oldest release that a node runs
-     * @param to the release that all are to run
-     * @param steps what to do, in order
-     * @param reason why it cannot be done at once
+     * @param to the target release
+     * @param steps the required steps, in order
+     * @param reason why a direct upgrade is not possible
      */
     record Bridge(ReleaseLine from, KafkaVersion to, List<String> steps, String reason) implements UpgradePath {
         /** Copies the steps. */
@@ -66,9 +66,9 @@ public sealed interface UpgradePath {
     }
 
     /**
-     * There is no way, or none that is known.
+     * No supported upgrade path is known.
      *
-     * @param reason why not, and the way round if there is one
+     * @param reason the reason, and the workaround if there is one
      */
     record Forbidden(String reason) implements UpgradePath {
         @Override
@@ -82,7 +82,7 @@ public sealed interface UpgradePath {
         }
     }
 
-    /** The binaries stay. */
+    /** The release does not change, as in a rolling restart. */
     record Unchanged() implements UpgradePath {
         @Override
         public boolean isOpen() {

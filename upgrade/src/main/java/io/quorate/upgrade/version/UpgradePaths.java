@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Tells how to get from what a cluster runs to a release: at once, over a bridge, or not at all. Pure. */
+/** Determines whether a cluster can reach a release directly, through a bridge release, or not at all. Has no side effects. */
 public final class UpgradePaths {
     private static final ReleaseLine OLDEST = new ReleaseLine(2, 1);
     private static final ReleaseLine LAST_WITH_ZOOKEEPER = new ReleaseLine(3, 9);
@@ -25,10 +25,10 @@ public final class UpgradePaths {
     }
 
     /**
-     * Returns the paths by a table.
+     * Returns an instance that uses the given release table.
      *
-     * @param table what is known of releases
-     * @return the paths
+     * @param table the table of known releases
+     * @return the instance
      */
     public static UpgradePaths using(ReleaseTable table) {
         return new UpgradePaths(table);
@@ -37,9 +37,9 @@ public final class UpgradePaths {
     /**
      * Finds the path.
      *
-     * @param from where the cluster stands
-     * @param to the release that every node is to run
-     * @return the path; forbidden too where too little is known to call it open
+     * @param from the cluster's current versions
+     * @param to the target release
+     * @return the path; {@code Forbidden} also if there is too little information to confirm one
      */
     public UpgradePath find(PathQuery from, KafkaVersion to) {
         List<ReleaseLine> lines = from.nodes().values().stream()

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells what release a node runs from what it says of its software. Where the evidence disagrees, or names nothing that the
- * table knows, the answer is unknown, never the nearest.
+ * Detects a node's Kafka release from the versions that it reports. If the evidence conflicts or matches no release in the table, the
+ * result is unknown; the nearest release is never assumed.
  */
 public final class VersionDetection {
     /** JoinGroup: 4.0.0 dropped its oldest versions, 4.0.1 took them up again. The one patch that can be seen. */
@@ -24,20 +24,20 @@ public final class VersionDetection {
     }
 
     /**
-     * Returns a detection by a table.
+     * Returns an instance that uses the given release table.
      *
-     * @param table what is known of releases
-     * @return the detection
+     * @param table the table of known releases
+     * @return the instance
      */
     public static VersionDetection using(ReleaseTable table) {
         return new VersionDetection(table);
     }
 
     /**
-     * Tells the release.
+     * Detects the release of a node.
      *
-     * @param node what the node says
-     * @return the minor release, or unknown and why
+     * @param node the feature, protocol and API versions that the node reports
+     * @return the minor release, or an unknown version with the reason
      */
     public DetectedVersion detect(NodeSoftware node) {
         List<String> unknown = new ArrayList<>();
@@ -60,10 +60,10 @@ public final class VersionDetection {
     }
 
     /**
-     * Tells where a cluster keeps its metadata from one of its nodes.
+     * Detects from one node whether its cluster uses ZooKeeper or KRaft.
      *
-     * @param node what the node says
-     * @return the era, or empty if the node says nothing
+     * @param node the feature, protocol and API versions that the node reports
+     * @return the metadata mode, or empty if the node reported nothing
      */
     public static Optional<Era> era(NodeSoftware node) {
         if (node.supportedFeatures().orElse(Map.of()).containsKey(ReleaseTable.METADATA_VERSION)) {

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Releases of Kafka, and which of them can follow which.
- */
+/** Kafka releases and the upgrade paths between them. */
 @NullMarked
 package io.quorate.upgrade.version;
 

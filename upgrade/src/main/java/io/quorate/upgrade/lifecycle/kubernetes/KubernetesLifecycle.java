@@ -75,10 +75,10 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Begins to describe a lifecycle.
+     * Returns a builder.
      *
-     * @param client how to reach the API server
-     * @param namespace where the StatefulSets are
+     * @param client the Kubernetes client
+     * @param namespace the namespace of the StatefulSets
      * @return a builder; a StatefulSet has to be added
      */
     public static KubernetesLifecycleBuilder builder(KubernetesClient client, String namespace) {
@@ -344,7 +344,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         return Observed.present(List.copyOf(errors.subList(Math.max(0, errors.size() - LINES), errors.size())));
     }
 
-    /** Of a container that waits to be started again it is the log of the last one. */
+    /** Returns the tail of the container's log. If the container is waiting to restart, this is the log of its previous instance. */
     @Override
     public Observed<List<String>> serverLog(int nodeId) {
         return log(nodeId, "&tailLines=" + TAIL);

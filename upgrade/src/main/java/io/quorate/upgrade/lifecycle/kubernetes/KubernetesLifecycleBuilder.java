@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a {@link KubernetesLifecycle}.
+ * Builds a {@link KubernetesLifecycle}.
  *
  * <p>Not thread-safe.
  */
@@ -39,9 +39,9 @@ public final class KubernetesLifecycleBuilder {
      * Adds a StatefulSet with {@code updateStrategy: OnDelete}. If not set, {@link #build()} fails.
      *
      * @param name its name
-     * @param firstNodeId {@code node.id} of its first pod, whose ordinal is {@code spec.ordinals.start} or 0; the others follow
-     * @return this
-     * @throws IllegalArgumentException if another one begins at that id
+     * @param firstNodeId {@code node.id} of its first pod, whose ordinal is {@code spec.ordinals.start} or 0; the other ids are consecutive
+     * @return this builder
+     * @throws IllegalArgumentException if another StatefulSet starts at that id
      */
     public KubernetesLifecycleBuilder statefulSet(String name, int firstNodeId) {
         @Nullable NodeSet before = sets.putIfAbsent(firstNodeId, new NodeSet(namespace, name, firstNodeId, List.of()));
@@ -53,13 +53,13 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Adds a StatefulSet whose nodes do not follow one another, such as those of one rack: {@code
-     * KubernetesManifests.statefulSets()} has them for files that were rendered.
+     * Adds a StatefulSet whose node ids are not consecutive, such as those of one rack. For generated manifests,
+     * {@code KubernetesManifests.statefulSets()} returns the ids.
      *
      * @param name its name
      * @param nodeIds {@code node.id} of each pod, in the order of ordinals
-     * @return this
-     * @throws IllegalArgumentException if there is none, or another set has one of them
+     * @return this builder
+     * @throws IllegalArgumentException if the list is empty, or another StatefulSet has one of the ids
      */
     public KubernetesLifecycleBuilder statefulSet(String name, List<Integer> nodeIds) {
         if (nodeIds.isEmpty()) {
@@ -80,7 +80,7 @@ public final class KubernetesLifecycleBuilder {
      * Sets the name of the container that runs Kafka. If not set, {@code kafka}.
      *
      * @param name its name in the pod
-     * @return this
+     * @return this builder
      */
     public KubernetesLifecycleBuilder container(String name) {
         container = name;
@@ -88,10 +88,11 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Sets which image is which release. If not set, the release in the tag of today's image is replaced; registry, name and variant stay.
+     * Sets the mapping from release to image. By default, the release in the current image's tag is replaced, and the registry, name and
+     * variant are kept.
      *
-     * @param newImage returns the image of a release; it is not asked on the way back, which restores the former image
-     * @return this
+     * @param newImage returns the image of a release; not called for a rollback, which restores the previous image
+     * @return this builder
      */
     public KubernetesLifecycleBuilder image(Function<KafkaVersion, String> newImage) {
         image = newImage;
@@ -99,10 +100,10 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Sets how long a new pod may take until its container runs: to be scheduled, to pull the image. If not set, 5 minutes.
+     * Sets how long to wait for a new pod's container to start, including scheduling and the image pull. The default is 5 minutes.
      *
-     * @param timeout how long
-     * @return this
+     * @param timeout the timeout
+     * @return this builder
      */
     public KubernetesLifecycleBuilder startTimeout(Duration timeout) {
         startTimeout = timeout;
@@ -116,7 +117,7 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Makes the lifecycle. Asks the API server nothing.
+     * Builds the lifecycle without contacting the API server.
      *
      * @return the lifecycle
      * @throws IllegalStateException if no StatefulSet was added

@@ -42,9 +42,9 @@ public final class MigrationObserver {
     /**
      * Returns a builder.
      *
-     * @param admin a client of the brokers; stays the caller's
-     * @param request which controllers take over
-     * @param controllers makes a client with {@code bootstrap.controllers}; each is closed here
+     * @param admin an admin client for the brokers; the caller closes it
+     * @param request the new controllers and the migration settings
+     * @param controllers creates a client with {@code bootstrap.controllers}; the observer closes each one
      * @return the builder
      */
     public static Builder builder(Admin admin, MigrationRequest request, Supplier<Admin> controllers) {
@@ -54,7 +54,7 @@ public final class MigrationObserver {
     /**
      * Reads the brokers, the controllers and ZooKeeper. Blocks for a few call timeouts at most, longer if nodes do not respond.
      *
-     * @return the observations, and their gaps
+     * @return the survey; data that could not be read is reported as gaps
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -63,11 +63,11 @@ public final class MigrationObserver {
     }
 
     /**
-     * Observes, and plans the upgrade to a release that has no ZooKeeper. Changes nothing.
+     * Observes the cluster and plans the upgrade to a KRaft-only release. Changes nothing.
      *
-     * @param target the release to arrive at
-     * @return the way, from wherever the cluster is
-     * @throws IllegalArgumentException if the target knows ZooKeeper
+     * @param target the release to upgrade to
+     * @return the plan, starting from the cluster's current state
+     * @throws IllegalArgumentException if the target supports ZooKeeper
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -149,10 +149,10 @@ public final class MigrationObserver {
     }
 
     /**
-     * Asks each node for the signs of its phase alone.
+     * Queries each node only for the indicators that determine the migration phase.
      *
-     * @param brokers the brokers that the cluster has; one that does not answer is named as not seen
-     * @return the signs
+     * @param brokers the ids of the cluster's brokers; those that do not respond are reported as unseen
+     * @return the migration state that each node reports
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public MigrationSigns signs(Set<Integer> brokers) {
@@ -202,7 +202,7 @@ public final class MigrationObserver {
         }
 
         /**
-         * Sets the lifecycle of the nodes. If not set, the phase is still reported, and nothing can be carried out.
+         * Sets the lifecycle of the nodes. If not set, the phase is still reported, but plans are not executable.
          *
          * @param value the lifecycle of brokers and controllers; only its reading methods are called
          * @return this builder
@@ -213,9 +213,9 @@ public final class MigrationObserver {
         }
 
         /**
-         * Sets how to reach ZooKeeper. If not set, traces of an earlier attempt are not seen, and nothing can be started.
+         * Sets the ZooKeeper client. If not set, leftovers of an earlier attempt are not detected, and the migration cannot be started.
          *
-         * @param value the access; nothing is changed there
+         * @param value the client; used only for reading
          * @return this builder
          */
         public Builder zooKeeper(ZooKeeperNodes value) {
@@ -226,9 +226,9 @@ public final class MigrationObserver {
         /**
          * Sets how long each call may take. If not set, 10 s.
          *
-         * @param value more than zero
+         * @param value a positive duration
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder callTimeout(Duration value) {
             this.callTimeout = Durations.positive("callTimeout", value);
@@ -236,9 +236,10 @@ public final class MigrationObserver {
         }
 
         /**
-         * Sets what connects to controllers, for TLS {@link io.quorate.observe.ClientSockets#of}. If not set, plain sockets.
+         * Sets the socket factory for controller connections. For TLS, use {@link io.quorate.observe.ClientSockets#of}. The default is
+         * plain sockets.
          *
-         * @param value makes unconnected sockets
+         * @param value a factory that creates unconnected sockets
          * @return this builder
          */
         public Builder sockets(SocketFactory value) {

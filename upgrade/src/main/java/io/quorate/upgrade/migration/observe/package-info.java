@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Looks at a cluster on its way from ZooKeeper to KRaft: at each broker, at each controller, and at ZooKeeper.
- */
+/** Observes the brokers, the controllers and ZooKeeper during a migration from ZooKeeper to KRaft. */
 @NullMarked
 package io.quorate.upgrade.migration.observe;
 

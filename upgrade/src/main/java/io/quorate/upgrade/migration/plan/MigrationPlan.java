@@ -19,16 +19,16 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * How a cluster gets from ZooKeeper to KRaft, and back until it is finalized. Immutable; making it changes nothing. Each step is chosen
- * from the observed state, so the same plan serves from any phase on.
+ * The plan for migrating a cluster from ZooKeeper to KRaft, and for rolling back before finalization. Immutable; planning changes nothing.
+ * Each step is chosen from the observed state, so the same plan is valid in any phase.
  *
- * @param survey the cluster as it was seen
- * @param request which controllers take over
- * @param preflight what must hold, and does or does not
+ * @param survey the observed state of the cluster
+ * @param request the new controllers and the migration settings
+ * @param preflight the results of the preflight checks
  */
 public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, PreflightReport preflight)
         implements Plan {
-    /** Checks the values. */
+    /** Validates the components. */
     public MigrationPlan {
         Objects.requireNonNull(survey, "survey");
         Objects.requireNonNull(request, "request");
@@ -36,11 +36,11 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     /**
-     * Plans.
+     * Plans a migration.
      *
-     * @param survey the cluster as it was just seen
-     * @param request which controllers take over
-     * @return the plan; one that must not be carried out says so and why
+     * @param survey a fresh observation of the cluster
+     * @param request the new controllers and the migration settings
+     * @return the plan; if it is not executable, it reports why
      */
     public static MigrationPlan of(MigrationSurvey survey, MigrationRequest request) {
         return new MigrationPlan(survey, request, MigrationPreflight.check(survey, request));
@@ -74,7 +74,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     /**
-     * Returns the {@code inter.broker.protocol.version} that brokers and controllers speak meanwhile.
+     * Returns the {@code inter.broker.protocol.version} that brokers and controllers use during the migration.
      *
      * @return for example {@code 3.9}
      */
@@ -83,9 +83,9 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     /**
-     * Tells whether it may be carried out.
+     * Returns whether the plan can be started.
      *
-     * @return {@code true} if the preflight passed and the cluster is not there already
+     * @return {@code true} if the preflight passed and the migration is in a known phase before finalization
      */
     @Override
     public boolean isExecutable() {
@@ -96,7 +96,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     /**
      * Returns the plan as human-readable text.
      *
-     * @return some lines: where the cluster is, preflight, phases with the restarts, and the rollback from each
+     * @return multi-line text with the current phase, the preflight results, and the restarts and rollback of each phase
      */
     @Override
     public String describe() {

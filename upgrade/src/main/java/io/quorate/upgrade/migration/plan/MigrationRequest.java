@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which controllers take over from ZooKeeper, and what nodes need in their settings for it. Immutable. */
+/** Specifies the KRaft controllers that replace ZooKeeper, and the node settings that the migration needs. Immutable. */
 public final class MigrationRequest {
     private final Map<Integer, Endpoint> controllers;
     private final String listener;
@@ -36,16 +36,16 @@ public final class MigrationRequest {
     /**
      * Returns a builder.
      *
-     * @param controllers where each new controller is going to listen, by node id; ids that no broker has
+     * @param controllers the endpoint of each new controller, by node id; the ids must not be used by any broker
      * @return the builder
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the map is empty
      */
     public static Builder to(Map<Integer, Endpoint> controllers) {
         return new Builder(controllers);
     }
 
     /**
-     * Returns where controllers listen.
+     * Returns the controller endpoints.
      *
      * @return endpoints by node id
      */
@@ -83,25 +83,25 @@ public final class MigrationRequest {
     }
 
     /**
-     * Returns what each controller has in its settings beside what the migration itself needs.
+     * Returns the settings for every controller, in addition to those that the migration itself needs.
      *
-     * @return values by key, secrets too
+     * @return values by key, including secrets
      */
     public Map<String, String> controllerSettings() {
         return controllerSettings;
     }
 
     /**
-     * Returns what each broker gets in its settings to reach the controllers.
+     * Returns the settings added to every broker so that it can connect to the controllers.
      *
-     * @return values by key, secrets too
+     * @return values by key, including secrets
      */
     public Map<String, String> brokerSettings() {
         return brokerSettings;
     }
 
     /**
-     * Returns how careful stopping nodes must be.
+     * Returns the safety policy for stopping nodes.
      *
      * @return the policy
      */
@@ -110,7 +110,7 @@ public final class MigrationRequest {
     }
 
     /**
-     * Returns the preflight checks that may fail, and why.
+     * Returns the overridden preflight checks, each with its reason.
      *
      * @return reasons by check
      */
@@ -169,11 +169,11 @@ public final class MigrationRequest {
         }
 
         /**
-         * Adds a setting for every controller: {@code log.dirs}, key stores, {@code zookeeper.*} security as brokers have it,
-         * {@code authorizer.class.name} and {@code super.users}, {@code password.encoder.secret}. If none is added, only what the
-         * migration itself needs.
+         * Adds a setting for every controller: {@code log.dirs}, key stores, {@code zookeeper.*} security matching the brokers,
+         * {@code authorizer.class.name} and {@code super.users}, {@code password.encoder.secret}. By default, only the settings that the
+         * migration itself needs are applied.
          *
-         * @param key as Kafka spells it
+         * @param key the Kafka config key
          * @param value its value
          * @return this builder
          */
@@ -183,10 +183,10 @@ public final class MigrationRequest {
         }
 
         /**
-         * Adds a setting for every broker, from its restart in migration mode on: what it needs to reach the controllers, for
-         * example {@code sasl.mechanism.controller.protocol}. If none is added, only what the migration itself needs.
+         * Adds a setting that every broker needs to connect to the controllers, for example {@code sasl.mechanism.controller.protocol}. It
+         * applies from the restart in migration mode. By default, only the settings that the migration itself needs are applied.
          *
-         * @param key as Kafka spells it
+         * @param key the Kafka config key
          * @param value its value
          * @return this builder
          */
@@ -196,7 +196,7 @@ public final class MigrationRequest {
         }
 
         /**
-         * Sets how careful stopping nodes must be. If not set, {@link RestartPolicy#DEFAULT}.
+         * Sets the safety policy for stopping nodes. If not set, {@link RestartPolicy#DEFAULT}.
          *
          * @param value the policy
          * @return this builder
@@ -207,9 +207,9 @@ public final class MigrationRequest {
         }
 
         /**
-         * Lets a preflight check fail. If not set, a check that fails keeps from starting.
+         * Overrides a preflight check. By default, a failed check blocks the migration.
          *
-         * @param check which
+         * @param check the check to override
          * @param reason why that is acceptable; recorded with the run
          * @return this builder
          * @throws IllegalArgumentException if the reason is blank

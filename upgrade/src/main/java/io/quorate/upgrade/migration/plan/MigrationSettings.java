@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * here are for a migration that was started without Quorate, where no files were saved.
  */
 public final class MigrationSettings {
-    /** Says that a node takes part in a migration. */
+    /** The config key that enables migration on a node. */
     public static final String FLAG = "zookeeper.metadata.migration.enable";
 
     private static final String CONNECT = "zookeeper.connect";
@@ -35,8 +35,8 @@ public final class MigrationSettings {
     /**
      * Creates the settings.
      *
-     * @param request which controllers, and the additional settings
-     * @param brokers what is in the brokers' files, by node id; at least one
+     * @param request the new controllers and the migration settings
+     * @param brokers the static settings of the brokers, by node id; at least one
      */
     public MigrationSettings(MigrationRequest request, Map<Integer, NodeSettings> brokers) {
         this.request = Objects.requireNonNull(request, "request");
@@ -46,8 +46,8 @@ public final class MigrationSettings {
     /**
      * Returns the settings of a new controller, including those that it inherits from the brokers, such as {@code num.partitions}.
      *
-     * @param nodeId which
-     * @return what to write
+     * @param nodeId the controller id
+     * @return the change to apply
      */
     public ConfigChange controller(int nodeId) {
         Endpoint endpoint = Objects.requireNonNull(request.controllers().get(nodeId), "no such controller");
@@ -68,7 +68,7 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns what a controller loses when the migration is finalized.
+     * Returns the change that removes a controller's ZooKeeper and migration settings at finalization.
      *
      * @return the change
      */
@@ -81,9 +81,9 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns what takes a broker from ZooKeeper mode into migration mode.
+     * Returns the change that switches a broker from ZooKeeper mode into migration mode.
      *
-     * @param nodeId which
+     * @param nodeId the broker id
      * @param protocol the release line of all nodes
      * @return the change
      */
@@ -98,9 +98,9 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns what takes a broker from migration mode into KRaft mode. Nothing on its disks changes.
+     * Returns the change that switches a broker from migration mode into KRaft mode. Nothing on its disks changes.
      *
-     * @param nodeId which
+     * @param nodeId the broker id
      * @return the change
      */
     public ConfigChange intoKraft(int nodeId) {
@@ -118,10 +118,10 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns what takes a broker from KRaft mode back into migration mode if its former settings were not saved. The {@code zookeeper.*} and
-     * {@code password.encoder.secret} settings are those that the request gives the controllers.
+     * Returns the change that switches a broker from KRaft mode back into migration mode if its former settings were not saved. The
+     * {@code zookeeper.*} and {@code password.encoder.secret} settings are those that the request gives the controllers.
      *
-     * @param nodeId which
+     * @param nodeId the broker id
      * @param protocol the release line of all nodes
      * @param zooKeeper {@code zookeeper.connect}
      * @return the change
@@ -149,7 +149,7 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns what takes a broker from migration mode back into ZooKeeper mode if its former settings were not saved.
+     * Returns the change that switches a broker from migration mode back into ZooKeeper mode if its former settings were not saved.
      *
      * @return the change
      */
@@ -160,9 +160,9 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns where brokers find ZooKeeper.
+     * Returns the brokers' ZooKeeper connection string.
      *
-     * @return {@code zookeeper.connect}, or nothing if no broker has it any more
+     * @return {@code zookeeper.connect} of the brokers, or else of the request's controller settings; an empty string if neither has it
      */
     public String zooKeeper() {
         String seen = any(CONNECT);

@@ -23,7 +23,7 @@ public enum MigrationStep {
     FINALIZE("restart each controller without ZooKeeper; this cannot be rolled back"),
     /** Rollback: brokers in KRaft mode restart in migration mode. */
     BACK_TO_MIGRATION("restart each KRaft broker in migration mode"),
-    /** Rollback: controllers stop, and a broker takes over from ZooKeeper. */
+    /** Rollback: controllers stop, and a broker becomes the ZooKeeper controller. */
     HAND_OVER("stop the controllers, and let a broker become the ZooKeeper controller"),
     /** Rollback: brokers restart with the settings that they had before. */
     BACK_TO_ZOOKEEPER("restart each broker with its original settings"),
@@ -37,11 +37,11 @@ public enum MigrationStep {
     }
 
     /**
-     * Returns the next step to dual write.
+     * Returns the next step towards the dual-write phase.
      *
-     * @param signs what nodes say
-     * @param phase what follows from it
-     * @return the step, or nothing if the cluster is there, or beyond
+     * @param signs the migration state that each node reports
+     * @param phase the phase derived from {@code signs}
+     * @return the step, or empty if the cluster has reached or passed that phase
      */
     public static Optional<MigrationStep> forward(MigrationSigns signs, MigrationPhase phase) {
         return switch (phase) {
@@ -54,9 +54,9 @@ public enum MigrationStep {
     }
 
     /**
-     * Returns the next step back to ZooKeeper.
+     * Returns the next step of a rollback to ZooKeeper.
      *
-     * @param phase where the cluster is
+     * @param phase the current phase
      * @param brokerDecides whether {@code /controller} in ZooKeeper names a broker
      * @return the step; the last one is {@link #REMOVE_CONTROLLERS}
      * @throws IllegalArgumentException if the migration is finalized
@@ -75,7 +75,7 @@ public enum MigrationStep {
     /**
      * Returns the step as human-readable text.
      *
-     * @return what is done
+     * @return a description of the step
      */
     public String describe() {
         return description;

@@ -15,11 +15,11 @@ import java.util.TreeSet;
 /**
  * The observations that a migration is planned from.
  *
- * @param cluster the cluster as brokers show it
- * @param signs what each node says of the migration
- * @param settings what is in the brokers' files, by node id
+ * @param cluster the cluster state that the brokers report
+ * @param signs the migration state that each node reports
+ * @param settings the static settings of the brokers, by node id
  * @param obstacle what prevents every part of a migration: an unsuitable lifecycle, or a ZooKeeper or quorum of another cluster
- * @param note what {@code /migration} in ZooKeeper says, if it is there
+ * @param note the data of the {@code /migration} znode, if it exists
  */
 public record MigrationSurvey(
         UpgradeSurvey cluster,
@@ -33,7 +33,7 @@ public record MigrationSurvey(
     }
 
     /**
-     * Returns the brokers that the cluster has: also those that are down, as far as they have a replica.
+     * Returns the cluster's brokers, including offline brokers that are assigned a replica.
      *
      * @return node ids in ascending order
      */
@@ -42,9 +42,9 @@ public record MigrationSurvey(
     }
 
     /**
-     * Returns the brokers that a cluster has: also those that are down, as far as they have a replica.
+     * Returns the cluster's brokers, including offline brokers that are assigned a replica.
      *
-     * @param state the cluster as brokers show it
+     * @param state the cluster state that the brokers report
      * @return node ids in ascending order
      */
     public static Set<Integer> brokerIds(ClusterState state) {

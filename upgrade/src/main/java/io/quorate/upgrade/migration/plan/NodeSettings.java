@@ -9,7 +9,7 @@ import java.util.Set;
  * The static settings that a broker reports. For a secret, it reports only that it is set.
  *
  * @param values effective values by key, without secrets; for a setting that controllers inherit, without a cluster-wide dynamic value
- * @param inFile keys that its file has, secrets too
+ * @param inFile the keys in the broker's properties file, including those of secrets
  */
 public record NodeSettings(Map<String, String> values, Set<String> inFile) {
     /** Copies both. */
@@ -21,8 +21,8 @@ public record NodeSettings(Map<String, String> values, Set<String> inFile) {
     /**
      * Returns an effective value.
      *
-     * @param key as Kafka spells it
-     * @return the value, or nothing if there is none, or it is a secret
+     * @param key the Kafka config key
+     * @return the value, or empty if it is unset or a secret
      */
     public Optional<String> value(String key) {
         return Optional.ofNullable(values.get(key)).filter(value -> !value.isEmpty());

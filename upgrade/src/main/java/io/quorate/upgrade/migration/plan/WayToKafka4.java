@@ -16,23 +16,23 @@ import java.util.Optional;
  * The plan that takes a ZooKeeper cluster to Kafka 4. It has three parts. You can stop after any of them, and each is
  * planned from the state of the cluster at that time. Immutable; planning changes nothing.
  *
- * @param target the release to arrive at
+ * @param target the release to upgrade to
  * @param part which part is next
- * @param upgrade the upgrade that is next, to the last release that knows both or to the target; empty if the migration is next
- * @param migration the migration; what stands in its way now may be gone after the first part
+ * @param upgrade the next upgrade, either to the bridge release or to the target; empty if the migration is next
+ * @param migration the migration plan; the first part may resolve what currently blocks it
  */
 public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> upgrade, MigrationPlan migration) {
     /** The parts, in order. */
     public enum Part {
         /** An upgrade to 3.9.2, finalized. */
         BRIDGE,
-        /** From ZooKeeper to KRaft, finalized. */
+        /** The migration from ZooKeeper to KRaft, finalized. */
         MIGRATION,
         /** An upgrade to the target. */
         UPGRADE
     }
 
-    /** Checks the values. */
+    /** Validates the components. */
     public WayToKafka4 {
         Objects.requireNonNull(target, "target");
         Objects.requireNonNull(part, "part");
@@ -41,13 +41,13 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
     }
 
     /**
-     * Plans.
+     * Plans the upgrade from the cluster's current state.
      *
-     * @param survey the cluster as it was just seen
-     * @param request which controllers take over
-     * @param target the release to arrive at
-     * @return the way
-     * @throws IllegalArgumentException if the target knows ZooKeeper
+     * @param survey a fresh observation of the cluster
+     * @param request the new controllers and the migration settings
+     * @param target the release to upgrade to
+     * @return the plan, starting from the cluster's current state
+     * @throws IllegalArgumentException if the target supports ZooKeeper
      */
     public static WayToKafka4 of(MigrationSurvey survey, MigrationRequest request, KafkaVersion target) {
         if (ReleaseTable.builtIn().release(target.line()).isPresent()
@@ -85,7 +85,7 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
     }
 
     /**
-     * Returns the release that the next part is an upgrade to.
+     * Returns the target release of the next part.
      *
      * @return the release; empty if the migration is next
      */
@@ -94,16 +94,16 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
     }
 
     /**
-     * Tells whether the next part may begin.
+     * Returns whether the next part may begin.
      *
-     * @return {@code false} if its preflight says that it must not; {@link #describe} says why
+     * @return {@code false} if its preflight blocks it; {@link #describe} says why
      */
     public boolean isExecutable() {
         return upgrade.map(UpgradePlan::isExecutable).orElseGet(migration::isExecutable);
     }
 
     /**
-     * Returns the way as text for people.
+     * Returns the plan as human-readable text.
      *
      * @return the parts, and the plan of the next one
      */

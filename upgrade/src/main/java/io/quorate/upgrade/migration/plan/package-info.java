@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a migration from ZooKeeper to KRaft will do, before it does anything: its steps in both directions, the settings of each
- * node, and what must hold before. Pure.
+ * Plans a migration from ZooKeeper to KRaft: the forward and rollback steps, the settings of each node, and the preflight checks. Has no
+ * side effects.
  */
 @NullMarked
 package io.quorate.upgrade.migration.plan;

@@ -5,15 +5,15 @@ import java.util.Locale;
 
 /** Where a broker gets its metadata: from ZooKeeper or from the KRaft quorum. */
 public enum BrokerMode {
-    /** From ZooKeeper, and it knows of no quorum. */
+    /** The broker uses ZooKeeper and has no KRaft quorum configured. */
     ZOOKEEPER,
-    /** From ZooKeeper, and it lets the quorum take over ({@code zookeeper.metadata.migration.enable}). */
+    /** The broker uses ZooKeeper and accepts a KRaft controller ({@code zookeeper.metadata.migration.enable}). */
     MIGRATION,
-    /** From the quorum ({@code process.roles}). */
+    /** The broker uses the KRaft quorum ({@code process.roles}). */
     KRAFT;
 
     /**
-     * Returns the mode in words for people.
+     * Returns the mode as human-readable text.
      *
      * @return for example {@code migration mode}
      */

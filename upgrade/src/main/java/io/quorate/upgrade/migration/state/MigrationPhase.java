@@ -3,19 +3,19 @@ package io.quorate.upgrade.migration.state;
 
 /** The phases of a migration from ZooKeeper to KRaft (KIP-866), in order. */
 public enum MigrationPhase {
-    /** Nothing has begun. */
+    /** The migration has not started. */
     ZOOKEEPER(0, "brokers use ZooKeeper, and no KRaft controller is running", "There is nothing to roll back."),
     /** Controllers run and wait for the brokers. */
     CONTROLLERS_UP(
             1,
             "controllers are running and waiting for the brokers",
             "Stop the controllers and wipe their storage. No broker restarts."),
-    /** Some brokers may hand their metadata over; when the last one does, it is copied. */
+    /** Some brokers are in migration mode. The metadata is copied once all of them are. */
     ENTERING(
             2,
             "some brokers have restarted with zookeeper.metadata.migration.enable",
             "These brokers restart with their original settings, then the controllers are removed."),
-    /** The quorum is the controller, and writes everything to ZooKeeper, too. */
+    /** The metadata is copied. The KRaft controller is active and also writes all metadata to ZooKeeper. */
     COPIED(
             3,
             "the metadata is copied; the KRaft controller is active and also writes to ZooKeeper",
@@ -47,7 +47,7 @@ public enum MigrationPhase {
     }
 
     /**
-     * Returns what a rollback does from here.
+     * Returns what a rollback does from this phase.
      *
      * @return a sentence or two
      */
@@ -56,7 +56,7 @@ public enum MigrationPhase {
     }
 
     /**
-     * Tells whether ZooKeeper can still take over.
+     * Returns whether the cluster can still be rolled back to ZooKeeper.
      *
      * @return {@code true} in all phases but the last
      */
@@ -67,7 +67,7 @@ public enum MigrationPhase {
     /**
      * Returns the phase as human-readable text.
      *
-     * @return its number, 0 to 6, and what is going on
+     * @return its number, 0 to 6, and a description
      */
     public String describe() {
         return "phase " + number + ": " + description;

@@ -16,8 +16,8 @@ import java.util.TreeSet;
  *
  * @param brokers the mode of each broker that responded
  * @param controllers each controller that responded, and whether it runs with {@code zookeeper.metadata.migration.enable}
- * @param state {@code ZkMigrationState} of the active controller, where JMX is offered: 1 dual write, 2 waiting, 3 finalized
- * @param copied whether the controllers know the topics of the brokers; empty if that could not be seen
+ * @param state {@code ZkMigrationState} of the active controller, if JMX is available: 1 dual write, 2 waiting, 3 finalized
+ * @param copied whether the controllers know the topics of the brokers; empty if that could not be determined
  * @param unseen nodes that did not respond, each with the reason
  */
 public record MigrationSigns(
@@ -39,7 +39,7 @@ public record MigrationSigns(
     /**
      * Returns the brokers in a mode.
      *
-     * @param mode which
+     * @param mode the mode to filter by
      * @return node ids in ascending order
      */
     public Set<Integer> in(BrokerMode mode) {
@@ -70,7 +70,7 @@ public record MigrationSigns(
     /**
      * Returns why the phase is unknown: contradictions, and nodes that did not respond.
      *
-     * @return sentences; none if {@link #phase()} is known
+     * @return the reasons; empty if {@link #phase()} is known
      */
     public List<String> doubts() {
         List<String> doubts = new ArrayList<>(unseen);
@@ -102,9 +102,9 @@ public record MigrationSigns(
     }
 
     /**
-     * Tells the phase.
+     * Returns the current migration phase.
      *
-     * @return the phase, or nothing while there are {@link #doubts()}
+     * @return the phase, or empty while there are {@link #doubts()}
      */
     public Optional<MigrationPhase> phase() {
         if (!doubts().isEmpty()) {
@@ -138,7 +138,7 @@ public record MigrationSigns(
     }
 
     /**
-     * Returns the signs as human-readable text.
+     * Returns the reported state as human-readable text.
      *
      * @return a line
      */

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads what Kafka keeps as JSON in ZooKeeper while a migration is under way. */
+/** Parses the JSON that Kafka stores in ZooKeeper during a migration. */
 public final class ZooKeeperTexts {
     private static final Pattern CONTROLLER = Pattern.compile("\"brokerid\"\\s*:\\s*(\\d+)");
     private static final Pattern OFFSET = Pattern.compile("\"kraft_metadata_offset\"\\s*:\\s*(-?\\d+)");
@@ -25,11 +25,11 @@ public final class ZooKeeperTexts {
     }
 
     /**
-     * Returns up to which offset of the metadata log ZooKeeper has everything. The active controller writes it after each change,
-     * also after those that concern ZooKeeper in nothing ({@code KRaftMigrationDriver} of 3.9.2).
+     * Returns the metadata log offset up to which ZooKeeper is in sync. The active controller writes it after every change, including
+     * changes that do not affect ZooKeeper ({@code KRaftMigrationDriver} of 3.9.2).
      *
      * @param migration the text of {@code /migration}; empty if there is none
-     * @return the offset; nothing before the metadata was copied
+     * @return the offset; empty before the metadata was copied
      */
     public static OptionalLong copiedUpTo(String migration) {
         Matcher found = OFFSET.matcher(migration);

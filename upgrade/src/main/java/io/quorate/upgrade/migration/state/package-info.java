@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Where a cluster is on its way from ZooKeeper to KRaft, and the signs that tell. Pure.
- */
+/** The phases of a migration from ZooKeeper to KRaft, and the node state they are derived from. Has no side effects. */
 @NullMarked
 package io.quorate.upgrade.migration.state;
 
