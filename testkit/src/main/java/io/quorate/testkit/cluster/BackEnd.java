@@ -9,10 +9,10 @@ public enum BackEnd {
     /** Child processes of this JVM: any release, every fault, no Docker. */
     PROCESSES,
     /**
-     * Containers of the official image, in one network, by Testcontainers, which has to be on the class path
-     * ({@code org.testcontainers:testcontainers}, 2.0 or later). Nodes can be stopped, killed, paused and started again; links,
-     * disks, clocks, security, old and mixed releases are for {@link #PROCESSES}. Containers that a JVM leaves behind when it is
-     * killed are ended by Testcontainers' Ryuk, if that is not disabled.
+     * Containers of the official image on one network, run by Testcontainers, which must be on the class path
+     * ({@code org.testcontainers:testcontainers}, 2.0 or later). Nodes can be stopped, killed, paused and restarted. Network, disk and
+     * clock faults, security, and old or mixed releases require {@link #PROCESSES}. If the JVM is killed, Testcontainers' Ryuk removes the
+     * containers, unless it is disabled.
      */
     CONTAINERS;
 
@@ -20,7 +20,7 @@ public enum BackEnd {
      * Returns why this back end cannot be used here. For {@link #CONTAINERS} the first call looks for a Docker engine, which
      * may take some seconds.
      *
-     * @return what is missing, or nothing if it can be used
+     * @return the missing prerequisite, or empty if the back end can be used
      */
     public Optional<String> missing() {
         if (this == PROCESSES) {

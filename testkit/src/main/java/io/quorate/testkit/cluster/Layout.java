@@ -7,6 +7,6 @@ public enum Layout {
     COMBINED,
     /** Every node has one role; brokers have ids from 1, controllers from 101 (KRaft; 3.3.0 and later). */
     SEPARATE,
-    /** Every node is a broker, and one ZooKeeper, which is no node, keeps their metadata (2.1.0 to 3.9). */
+    /** Every node is a broker. One ZooKeeper server, which does not count as a node, stores the metadata (2.1.0 to 3.9). */
     ZOOKEEPER
 }

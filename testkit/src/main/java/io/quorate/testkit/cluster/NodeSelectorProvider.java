@@ -16,9 +16,9 @@ import java.nio.channels.spi.AbstractSelector;
 import java.nio.channels.spi.SelectorProvider;
 
 /**
- * Internal, public because the process of a node loads it: opens connections from the node's own loopback address. It
- * stands on the class path of any Kafka release, so it uses nothing but the JDK. Kafka opens all its sockets this way,
- * whatever the release; that is why this is done here and not in Kafka's classes.
+ * Internal, public because a node's process loads it: binds outgoing connections to the node's own loopback address. It depends only on the
+ * JDK, because it runs on the class path of any Kafka release. Every release opens its sockets through the selector provider, so Kafka's
+ * classes need no changes.
  */
 public final class NodeSelectorProvider extends SelectorProvider {
 
@@ -28,8 +28,8 @@ public final class NodeSelectorProvider extends SelectorProvider {
     /**
      * Called by the JDK, once.
      *
-     * @throws ReflectiveOperationException if the JDK's own provider is not where it has been since Java 5
-     * @throws IOException if the address is none
+     * @throws ReflectiveOperationException if the JDK's default provider is not found at the location used since Java 5
+     * @throws IOException if the configured source address is invalid
      */
     public NodeSelectorProvider() throws ReflectiveOperationException, IOException {
         platform = (SelectorProvider) Class.forName("sun.nio.ch.DefaultSelectorProvider")

@@ -25,7 +25,7 @@ public record NodeSpec(
         Map<String, String> properties,
         Optional<KafkaDistribution> distribution) {
     /**
-     * Checks the values.
+     * Validates the components.
      *
      * @throws IllegalArgumentException if the id is negative or there is no role
      */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster;
 
-/** How the voters of the metadata quorum are known. */
+/** How the voters of the metadata quorum are configured. */
 public enum Quorum {
-    /** By {@code controller.quorum.voters}, the same on every node; voters never change. */
+    /** Voters are fixed by {@code controller.quorum.voters}, which is the same on every node. */
     STATIC,
-    /** By the metadata log itself (KIP-853, Kafka 3.9 and later); voters can be added and removed. */
+    /** Voters are stored in the metadata log, and can be added and removed (KIP-853, Kafka 3.9 and later). */
     DYNAMIC
 }

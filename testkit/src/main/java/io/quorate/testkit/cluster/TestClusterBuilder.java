@@ -63,7 +63,7 @@ public final class TestClusterBuilder {
      * Sets the Kafka release. Releases before 3.3 run with ZooKeeper. Default: {@value KafkaDistribution#CURRENT}.
      *
      * @param version a release, 2.1.0 or later
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder version(String version) {
         distribution(KafkaDistribution.of(version));
@@ -75,7 +75,7 @@ public final class TestClusterBuilder {
      * Sets the jars that the nodes run, instead of a {@link #version}.
      *
      * @param newDistribution the Kafka to run
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder distribution(KafkaDistribution newDistribution) {
         if (distribution != null) {
@@ -90,7 +90,7 @@ public final class TestClusterBuilder {
      * Sets the number of combined nodes, or of ZooKeeper brokers. Their ids start at 1. Default: 3.
      *
      * @param count at least 1
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder nodes(int count) {
         nodes = positive("nodes", count);
@@ -102,7 +102,7 @@ public final class TestClusterBuilder {
      * a node runs a release before 3.3.
      *
      * @param newLayout the layout
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder layout(Layout newLayout) {
         layout = newLayout;
@@ -113,7 +113,7 @@ public final class TestClusterBuilder {
      * Sets the number of brokers for {@link Layout#SEPARATE}. Default: 3.
      *
      * @param count at least 1
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder brokers(int count) {
         brokers = positive("brokers", count);
@@ -124,7 +124,7 @@ public final class TestClusterBuilder {
      * Sets the number of controllers for {@link Layout#SEPARATE}. Default: 3.
      *
      * @param count at least 1
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder controllers(int count) {
         controllers = positive("controllers", count);
@@ -135,7 +135,7 @@ public final class TestClusterBuilder {
      * Adds a node. If you add any, the cluster has only those. By default, the layout determines the nodes.
      *
      * @param node a node
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder node(NodeSpec node) {
         explicit.add(node);
@@ -147,7 +147,7 @@ public final class TestClusterBuilder {
      * containers.
      *
      * @param newQuorum static or dynamic
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder quorum(Quorum newQuorum) {
         quorum = newQuorum;
@@ -158,7 +158,7 @@ public final class TestClusterBuilder {
      * Assigns the brokers to racks, round-robin. By default, brokers have no rack.
      *
      * @param newRacks values of {@code broker.rack}
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder racks(String... newRacks) {
         racks = List.of(newRacks);
@@ -170,7 +170,7 @@ public final class TestClusterBuilder {
      *
      * @param key the name of a Kafka property
      * @param value its value
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder property(String key, String value) {
         properties.put(key, value);
@@ -181,7 +181,7 @@ public final class TestClusterBuilder {
      * Sets how quickly nodes detect a failed peer. Default: {@link Timeouts#FAST}.
      *
      * @param newTimeouts short ones, or Kafka's own
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder timeouts(Timeouts newTimeouts) {
         timeouts = newTimeouts;
@@ -192,7 +192,7 @@ public final class TestClusterBuilder {
      * Adds JVM arguments for every node, such as {@code -Xmx512m}. The default heap is 256 MiB.
      *
      * @param arguments arguments of {@code java}; they override the testkit's
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder jvmArguments(String... arguments) {
         jvmArguments.addAll(List.of(arguments));
@@ -204,7 +204,7 @@ public final class TestClusterBuilder {
      * directory that is deleted on close.
      *
      * @param newDirectory a directory without the files of another cluster
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder directory(Path newDirectory) {
         directory = newDirectory;
@@ -215,7 +215,7 @@ public final class TestClusterBuilder {
      * Sets the number of log directories per node. Default: 1.
      *
      * @param count at least 1
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder logDirs(int count) {
         logDirs = positive("log dirs", count);
@@ -227,7 +227,7 @@ public final class TestClusterBuilder {
      * microseconds to each request, and requires Linux or a loopback alias per node. By default, nodes and clients
      * connect directly.
      *
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder links() {
         wiring = Wiring.PROXIED;
@@ -238,7 +238,7 @@ public final class TestClusterBuilder {
      * Sets how long to wait for nodes to become ready. Default: 60 seconds.
      *
      * @param timeout the timeout
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder startTimeout(Duration timeout) {
         startTimeout = timeout;
@@ -249,7 +249,7 @@ public final class TestClusterBuilder {
      * Sets how clients and nodes authenticate. Default: no authentication and no encryption.
      *
      * @param newSecurity encryption, authentication and ACLs
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder security(Security newSecurity) {
         security = newSecurity;
@@ -261,7 +261,7 @@ public final class TestClusterBuilder {
      * support SASL on Java 24 and later. Default: the JDK of this process.
      *
      * @param home the directory of a JDK or JRE, Java 17 or later
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder javaHome(Path home) {
         javaHome = home;
@@ -272,7 +272,7 @@ public final class TestClusterBuilder {
      * Sets the id of a KRaft cluster. With ZooKeeper, the first broker generates the id. Default: a random id.
      *
      * @param newClusterId 16 bytes in URL-safe base64, as {@code kafka-storage random-uuid} prints it
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder clusterId(String newClusterId) {
         clusterId = newClusterId;
@@ -283,7 +283,7 @@ public final class TestClusterBuilder {
      * Sets how the nodes are run. Default: {@link BackEnd#PROCESSES}.
      *
      * @param newBackEnd child processes or containers
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder backEnd(BackEnd newBackEnd) {
         backEnd = newBackEnd;
@@ -295,7 +295,7 @@ public final class TestClusterBuilder {
      * property {@code quorate.testkit.image}, or else {@code apache/kafka}.
      *
      * @param newImage the image name; if it has no tag, the Kafka version is used as the tag
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder image(String newImage) {
         image = newImage;
@@ -315,7 +315,7 @@ public final class TestClusterBuilder {
      * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster: KRaft processes without
      * {@link #links()}, {@link #directory} or {@link #clusterId}.
      *
-     * @return this
+     * @return this builder
      */
     public TestClusterBuilder shared() {
         shared = true;

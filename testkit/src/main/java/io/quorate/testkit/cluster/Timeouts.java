@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster;
 
-/** How soon the nodes of a cluster notice that one of them is gone. */
+/** How quickly the nodes of a cluster detect a failed peer. */
 public enum Timeouts {
-    /** Short ones: a killed broker is fenced after about two seconds, and another controller leads soon after. */
+    /** Short timeouts: a killed broker is fenced after about two seconds, and controller failover follows soon after. */
     FAST,
-    /** None is set: Kafka's own, for tests that show what users get by default. */
+    /** Kafka's default timeouts, for tests of the behavior that users get by default. */
     KAFKA_DEFAULTS
 }

@@ -1,7 +1,4 @@
-/**
- * Kafka clusters for tests: real brokers of any release, as processes of this machine that can be stopped, killed, started
- * again and joined by others.
- */
+/** Kafka clusters for tests: real brokers of any release, run as local processes that can be stopped, killed, restarted and added. */
 @NullMarked
 package io.quorate.testkit.cluster;
 

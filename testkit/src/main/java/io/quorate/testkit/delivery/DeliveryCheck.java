@@ -31,8 +31,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends numbered items through your application while it crashes, its sends fail and brokers fail, and reports which were lost, duplicated or reordered. Say how
- * an item goes in and how to read what came out:
+ * Sends numbered items through your application while it crashes, its sends fail and brokers fail, and reports which were lost, duplicated
+ * or reordered. Specify how to submit an item and how to read the output:
  *
  * <pre>{@code
  * DeliveryCheck.on(cluster)
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *         .assertOrderedByKey();
  * }</pre>
  *
- * <p>The application must pass every item on. Without {@link #application}, it must be running. Not thread-safe.
+ * <p>The application must forward every item to its output. Without {@link #application}, it must be running. Not thread-safe.
  */
 public final class DeliveryCheck {
     private final TestCluster cluster;
@@ -70,11 +70,11 @@ public final class DeliveryCheck {
     private Duration faultDuration = Duration.ofSeconds(4);
     private Duration settleTime = Duration.ofSeconds(10);
 
-    /** Puts one item into the application. */
+    /** Submits one item to the application. */
     @FunctionalInterface
     public interface Input {
         /**
-         * Puts an item in, and returns when the application has accepted it. From then on it must not be lost.
+         * Submits an item, and returns when the application has accepted it. From then on it must not be lost.
          *
          * @param item the item
          * @throws Exception if it was not accepted, or if that is unknown; the item may then be delivered or not
@@ -86,7 +86,7 @@ public final class DeliveryCheck {
     @FunctionalInterface
     public interface Hook {
         /**
-         * Returns when it is done.
+         * Performs the action, and blocks until it is complete.
          *
          * @throws Exception if it failed, which ends the check
          */
@@ -112,7 +112,7 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Starts to describe a check. It needs one input and one output.
+     * Creates a check. It needs one input and one output.
      *
      * @param cluster the cluster that the application is connected to
      * @return a check
@@ -122,8 +122,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Puts items in with any call, such as an HTTP request. It must throw unless the item was accepted, and is called by one thread
-     * for each key. For a call that returns a future, use {@link #inputAsync}.
+     * Submits items with any call, such as an HTTP request. It must throw unless the item was accepted, and is called by one thread for
+     * each key. For a call that returns a future, use {@link #inputAsync}.
      *
      * @param input the call
      * @return this
@@ -137,12 +137,12 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Puts items in with a call that returns a future, such as {@code KafkaTemplate.send} or {@code Producer.send}. An item is
-     * accepted when its future completes normally.
+     * Submits items with a call that returns a future, such as {@code KafkaTemplate.send} or {@code Producer.send}. An item is accepted
+     * when its future completes normally.
      *
      * <p>Up to 32 items of a key are in flight, so that a producer can reorder them, if the future yields {@code RecordMetadata} or
-     * Spring's {@code SendResult}. With {@link #application}, any other input is tried with a burst before the first fault, and must
-     * keep that in order. Otherwise an item waits for the one before.
+     * Spring's {@code SendResult}. With {@link #application}, any other input is probed with a burst before the first fault, and must
+     * preserve its order. Otherwise an item waits for the one before.
      *
      * <p>If the input sends from a thread pool, overlapping calls count as reordered only if one overtakes another by more than 250 ms
      * before the first fault, because during a fault any pool releases its sends in any order.
@@ -199,8 +199,8 @@ public final class DeliveryCheck {
      * Reads the output with any callback, such as a SQL query. It is called about ten times a second by one thread, and may fail
      * during faults.
      *
-     * @param ids returns the ids of all items that have come out, as numbers or their text, in the order of their arrival and with
-     *     their duplicates. Other ids are ignored
+     * @param ids returns the ids of all items in the output, as numbers or their text, in the order of their arrival and with their
+     *     duplicates. Other ids are ignored
      * @return this
      */
     public DeliveryCheck output(Callable<? extends Collection<?>> ids) {
@@ -209,8 +209,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Reads the committed records that the application adds to a topic, as strings. Call it again for each further topic in which an
-     * item may end, such as a dead-letter topic. An item must come out in one of them, and is duplicated if it is in two.
+     * Reads the committed records that the application adds to a topic, as strings. Call it again for each further topic in which an item
+     * may end up, such as a dead-letter topic. An item must appear in one of them, and is duplicated if it is in two.
      *
      * @param topic the topic that the application writes
      * @param id returns the item's id, as a number or its text; null for a record that is not an item
@@ -269,12 +269,12 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Lets the check run the application as a child process. The check starts it, sends it SIGKILL in the middle of its work, starts
-     * it again, and ends it, also on failure. The output must be outside that process.
+     * Lets the check run the application as a child process. The check starts it, sends it SIGKILL in the middle of its work, starts it
+     * again, and terminates it afterwards, even on failure. The output must be outside that process.
      *
-     * <p>If it exits by itself after the first fault, it is restarted. After each exit, the members of the groups that have appeared
-     * since its first start are removed, so start other consumers before the check. Items that are accepted before or while it starts
-     * must come out too.
+     * <p>If it exits by itself after the first fault, it is restarted. After each exit, the members of the groups that have appeared since
+     * its first start are removed, so start other consumers before the check. Items that are accepted before or while it starts must also
+     * reach the output.
      *
      * @param process the application, not yet started
      * @return this
@@ -305,9 +305,9 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Adds the outage of something that the application needs, such as its database. It lasts until the application gives up on an
-     * item, at most 20 seconds, and then for {@link #faultDuration}. An application that stays stopped afterwards is restarted. The
-     * dependency is started again also if the check fails.
+     * Adds an outage of a dependency, such as the application's database. It lasts until the application gives up on an item, at most 20
+     * seconds, and then for {@link #faultDuration}. An application that stays stopped afterwards is restarted. The dependency is started
+     * again even if the check fails.
      *
      * @param name its name in the report
      * @param stopHook makes it unavailable
@@ -326,10 +326,10 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}.
-     * Hooks leave executors, buffers and caches alive, so the run is not conclusive: prefer {@link #application}.
-     * If the input names offsets, as {@link #inputTopic} does, the report says whether commits ran ahead of the output, which is a bug
-     * unless the items are stored, as in an outbox.
+     * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}. Hooks
+     * leave executors, buffers and caches alive, so the run is not conclusive: prefer {@link #application}. If the input reports offsets,
+     * as {@link #inputTopic} does, the report says whether commits ran ahead of the output, which is a bug unless the items are stored, as
+     * in an outbox.
      *
      * @param stopHook stops the application, or at least its consumers
      * @param startHook starts it again
@@ -357,7 +357,7 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Adds a fault of your own. Whatever it leaves open in {@code Faults} is undone after {@link #faultDuration}.
+     * Adds a fault of your own. Any fault that it leaves active in {@code Faults} is undone after {@link #faultDuration}.
      *
      * @param name its name in the report
      * @param action injects it, for example {@code faults -> faults.killRack("b")}
@@ -417,7 +417,7 @@ public final class DeliveryCheck {
      * Sets how long a broker is frozen, topics are below min ISR or reject records, hooks keep the application or a dependency stopped,
      * and your own faults last. If not set, 4 seconds.
      *
-     * @param duration more than zero
+     * @param duration a positive duration
      * @return this
      */
     public DeliveryCheck faultDuration(Duration duration) {
@@ -434,7 +434,7 @@ public final class DeliveryCheck {
      * DeliveryFault#BELOW_MIN_ISR}, a deployment, or an outage in a run without crashes, it first gets this time to retry, unless a
      * consumer has left its group.
      *
-     * @param duration more than zero
+     * @param duration a positive duration
      * @return this
      */
     public DeliveryCheck timeout(Duration duration) {
@@ -443,10 +443,10 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long the output must be unchanged at the end before it is judged. Raise it if a duplicate may come later than
-     * that. Missing items get {@link #timeout}. If not set, 10 seconds.
+     * Sets how long the output must be unchanged at the end before it is verified. Raise it if a duplicate may come later than that.
+     * Missing items get {@link #timeout}. If not set, 10 seconds.
      *
-     * @param duration more than zero
+     * @param duration a positive duration
      * @return this
      */
     public DeliveryCheck settleTime(Duration duration) {
@@ -458,10 +458,10 @@ public final class DeliveryCheck {
      * Runs the check, which takes two to three minutes with all faults. Every fault is undone afterwards.
      *
      * @return the report, on which to assert the guarantee that the application promises
-     * @throws IllegalStateException if the description is incomplete
+     * @throws IllegalStateException if the configuration is incomplete
      * @throws WorkloadException if items do not go through the application and the cluster before any fault, a hook fails, a client
      *     of the application uses another cluster, or the cluster does not show the effect of a fault
-     * @throws AssertionError if the application does not recover from a fault, or no traffic crossed one
+     * @throws AssertionError if the application does not recover from a fault, or no traffic flowed during one
      */
     public DeliveryReport run() {
         return CheckRun.run(cluster, List.of(this)).get(0).requireComplete();

@@ -23,16 +23,15 @@ public enum DeliveryFault {
     /** Restarts all nodes, one at a time. */
     ROLLING_RESTART,
     /**
-     * Stops the application right after a commit, starts it when the input has left a backlog, and restarts it twice more while it works
-     * that off. Needs {@link DeliveryCheck#application}, whose process gets SIGKILL, or {@link DeliveryCheck#restartWith}.
+     * Stops the application right after a commit, starts it once a backlog has built up, and restarts it twice more while it catches up.
+     * Needs {@link DeliveryCheck#application}, whose process gets SIGKILL, or {@link DeliveryCheck#restartWith}.
      */
     RESTART_APPLICATION,
     /**
-     * Stops the application, takes back the last offset commits of all its groups, and starts it: the effect of a crash between
-     * processing and commit. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}. Unless it is selected by name,
-     * it leaves out a group whose offsets are committed in a transaction that also writes records (with {@code application}: those of the
-     * output topic, of a changelog, or for another group), and is skipped on a cluster that is
-     * not the test's own.
+     * Stops the application, reverts the last offset commits of all its groups, and starts it: the effect of a crash between processing and
+     * commit. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}. Unless it is selected by name, it skips a group
+     * whose offsets are committed in a transaction that also writes records (with {@code application}: those of the output topic, of a
+     * changelog, or for another group), and is skipped on a cluster that the test does not own.
      */
     LOST_COMMIT,
     /**
@@ -48,19 +47,19 @@ public enum DeliveryFault {
      */
     FAILED_SENDS,
     /**
-     * Rejects the records of the output topic, or else stops the dependencies, gives the application time to commit, and sends it
-     * SIGKILL. Left out without {@link DeliveryCheck#application}.
+     * Rejects the records of the output topic, or else stops the dependencies, gives the application time to commit, and sends it SIGKILL.
+     * Skipped without {@link DeliveryCheck#application}.
      */
     CRASH_DURING_OUTAGE,
     /**
-     * Blocks the network threads of the application's producers, so that sends neither succeed nor fail, gives it up to 6 seconds to commit, and
-     * sends it SIGKILL. Even if it is selected, it is left out without {@link DeliveryCheck#application} or without a producer.
+     * Blocks the network threads of the application's producers, so that sends neither succeed nor fail, gives it up to 6 seconds to
+     * commit, and sends it SIGKILL. Even if it is selected, it is skipped without {@link DeliveryCheck#application} or without a producer.
      */
     CRASH_WHILE_SENDS_HANG,
     /**
-     * Puts a backlog in at once, sends the application SIGTERM while it works that off (and SIGKILL 30 seconds later), and starts it again. With {@link
-     * DeliveryCheck#allowSecondInstance}, the new instance starts first. Even if it is selected, it is left out without {@link
-     * DeliveryCheck#application} or on a system without SIGTERM.
+     * Submits a burst of items, sends the application SIGTERM while it processes them (and SIGKILL 30 seconds later), and starts it again.
+     * With {@link DeliveryCheck#allowSecondInstance}, the new instance starts first. Even if it is selected, it is skipped without
+     * {@link DeliveryCheck#application} or on a system without SIGTERM.
      */
     REDEPLOY_APPLICATION
 }

@@ -18,9 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a {@link DeliveryCheck} found. The {@code assert} methods throw an {@link AssertionError} that names the items, the fault, what
- * was seen and, if that excludes the others, the likely cause. With {@link DeliveryCheck#application}, a failure also keeps the application's
- * log and the brokers' files, and names the log. If the cluster is closed or not the test's own, the log is kept in {@code java.io.tmpdir}.
+ * The result of a {@link DeliveryCheck}. The {@code assert} methods throw an {@link AssertionError} that names the items, the fault, the
+ * evidence and, if it rules out other causes, the likely cause. With {@link DeliveryCheck#application}, a failure also keeps the
+ * application's log and the brokers' files, and names the log. If the cluster is closed or not the test's own, the log is kept in
+ * {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -29,7 +30,7 @@ public final class DeliveryReport {
             List.of(Anomaly.Kind.LOST, Anomaly.Kind.DUPLICATED, Anomaly.Kind.REORDERED, Anomaly.Kind.ABORTED_READ);
 
     /**
-     * Something that went wrong with an item.
+     * A delivery anomaly that affects one item.
      *
      * @param kind {@code LOST}, {@code DUPLICATED} (once for each extra copy), {@code REORDERED} or {@code ABORTED_READ}
      * @param item the item
@@ -38,9 +39,9 @@ public final class DeliveryReport {
     public record Problem(Anomaly.Kind kind, Item item, String fault) {}
 
     /**
-     * A time in which no new item of a key reached the output.
+     * A period in which no new item of a key reached the output.
      *
-     * @param duration how long
+     * @param duration the length of the stall
      * @param key the key
      * @param fault the name of the fault during which it happened
      */
@@ -187,7 +188,7 @@ public final class DeliveryReport {
     }
 
     /**
-     * Asserts that the accepted items of each key first appear in the order in which they were put in. It does not check for loss.
+     * Asserts that the accepted items of each key first appear in the order in which they were submitted. It does not check for loss.
      *
      * @return this
      */
@@ -216,8 +217,9 @@ public final class DeliveryReport {
     }
 
     /**
-     * Asserts that the run tested what a pass should stand for: the process was killed, a leader failed over, a send to each topic that
-     * the application writes failed, a commit was taken back unless transactions rule that out, and each dependency's outage held items up.
+     * Asserts that the run covered the scenarios that make a pass meaningful: the process was killed, a leader failed over, a send to each
+     * topic that the application writes failed, a commit was reverted unless transactions rule that out, and each dependency's outage
+     * delayed items.
      *
      * @return this
      */

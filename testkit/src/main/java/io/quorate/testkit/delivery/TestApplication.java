@@ -43,11 +43,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>in place of <code>${bootstrap.servers}</code>, or another such setting, in arguments, options, properties and variables
  * </ul>
  *
- * <p><b>Any other address stays the application's own</b>, so override it with the placeholder: a property that the
- * application defines, one of a single channel or client in Quarkus and Micronaut, and in a jar, one of a single binding or
- * named binder of Spring Cloud Stream. A Java agent stops a client of kafka-clients with another bootstrap address before it
- * connects, and the check fails. An address that you pass here as {@code host:port} is allowed, and named in the report.
- * So is that of any {@link TestCluster} that is open in the test's JVM when the process starts.
+ * <p><b>Other addresses are not redirected</b>, so override them with the placeholder: a property that the application defines, one of a
+ * single channel or client in Quarkus and Micronaut, and in a jar, one of a single binding or named binder of Spring Cloud Stream. A Java
+ * agent stops a client of kafka-clients with another bootstrap address before it connects, and the check fails. An address that you pass
+ * here as {@code host:port} is allowed, and named in the report. So is that of any {@link TestCluster} that is open in the test's JVM when
+ * the process starts.
  *
  * <p>The placeholder <code>${quorate.instance}</code> is 1, and 2 in a {@linkplain DeliveryCheck#allowSecondInstance second
  * instance} and its restarts.
@@ -157,8 +157,8 @@ public final class TestApplication {
     }
 
     /**
-     * Sets an environment variable. The test's own are inherited, except {@code KAFKA_*} and those with JVM options. One with the
-     * address of brokers, such as {@code AUDIT_KAFKA_SERVERS}, gets that of the test cluster.
+     * Sets an environment variable. The test's own are inherited, except {@code KAFKA_*} and those with JVM options. An inherited variable
+     * with broker addresses, such as {@code AUDIT_KAFKA_SERVERS}, is redirected to the test cluster.
      *
      * @param name the name
      * @param value the value

@@ -4,8 +4,8 @@ package io.quorate.testkit.distribution;
 import java.util.List;
 
 /**
- * Fetches the jars of Kafka releases, so that tests need no network later: before a build goes offline, or when an image for CI is
- * made. The same settings count as for {@link KafkaDistribution#of}.
+ * Downloads the jars of Kafka releases, so that tests need no network later, for example before an offline build or when building a CI
+ * image. The same settings apply as for {@link KafkaDistribution#of}.
  *
  * <pre>{@code
  * mvn test-compile exec:java -Dexec.classpathScope=test \
@@ -18,10 +18,10 @@ public final class FetchKafka {
     private FetchKafka() {}
 
     /**
-     * Fetches releases, and prints where each of them is.
+     * Fetches releases, and prints the location of each.
      *
      * @param versions releases, such as {@code 3.9.2}; if there are none, {@value KafkaDistribution#CURRENT}
-     * @throws DistributionException if one cannot be had
+     * @throws DistributionException if a release cannot be fetched
      */
     public static void main(String... versions) {
         for (String version : versions.length == 0 ? new String[] {KafkaDistribution.CURRENT} : versions) {

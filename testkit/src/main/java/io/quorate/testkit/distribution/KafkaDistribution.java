@@ -37,35 +37,34 @@ public final class KafkaDistribution {
     }
 
     /**
-     * Returns a released Kafka, 2.1 or later. Its jars come from Maven's local repository, or from the repositories and
-     * mirrors of the Maven settings of this user and machine; once there, no network is needed. In a Maven build, the
-     * settings, local repository and offline mode of that build apply. The system properties
-     * {@code quorate.maven.settings} (a {@code settings.xml}), {@code maven.repo.local} and
-     * {@code quorate.maven.offline} ({@code true} or {@code false}) take precedence.
+     * Returns a released Kafka, 2.1 or later. Its jars come from Maven's local repository, or from the repositories and mirrors of the
+     * Maven settings of this user and machine; once they are cached, no network is needed. In a Maven build, the settings, local repository
+     * and offline mode of that build apply. The system properties {@code quorate.maven.settings} (a {@code settings.xml}),
+     * {@code maven.repo.local} and {@code quorate.maven.offline} ({@code true} or {@code false}) take precedence.
      *
      * @param version a release, such as {@code 3.9.2}
      * @return that release
-     * @throws IllegalArgumentException if the text is no release number, or older than 2.1
+     * @throws IllegalArgumentException if the version is invalid or older than 2.1
      */
     public static KafkaDistribution of(String version) {
         return resolved(version, QuorateCache.ofUser(), new MavenJars(MavenSettings.ofThisProcess()));
     }
 
     /**
-     * Returns the Kafka whose jars lie in a directory. They must be all that a broker needs, with an slf4j binding.
+     * Returns a distribution from a directory of jars. It must contain everything that a broker needs, including an slf4j binding.
      *
-     * @param directory holds the jars; directories below it are not searched
-     * @return that Kafka
+     * @param directory the directory of jars; subdirectories are not searched
+     * @return the distribution
      */
     public static KafkaDistribution ofJars(Path directory) {
         return new KafkaDistribution(directory.toString(), () -> list(directory), null);
     }
 
     /**
-     * Returns a Kafka as it is downloaded from the project's site.
+     * Returns a distribution from an unpacked Apache Kafka download.
      *
      * @param unpackedKafka the unpacked archive, with {@code libs/} in it
-     * @return that Kafka
+     * @return the distribution
      */
     public static KafkaDistribution ofDownload(Path unpackedKafka) {
         return ofJars(unpackedKafka.resolve("libs"));
@@ -94,7 +93,7 @@ public final class KafkaDistribution {
      * Returns the jars, in the order of the class path. The first call may download them.
      *
      * @return the jars
-     * @throws DistributionException if they cannot be had
+     * @throws DistributionException if they cannot be found or downloaded
      */
     public synchronized List<Path> jars() {
         if (jars == null) {
@@ -104,10 +103,10 @@ public final class KafkaDistribution {
     }
 
     /**
-     * Returns the release. For a directory of jars it is read from the jar of Kafka's clients.
+     * Returns the release. For a directory of jars it is read from the {@code kafka-clients} jar.
      *
      * @return the number of the release
-     * @throws DistributionException if the jars cannot be had, or do not tell their release
+     * @throws DistributionException if the jars are unavailable, or their release cannot be determined
      */
     public synchronized KafkaRelease release() {
         if (release == null) {

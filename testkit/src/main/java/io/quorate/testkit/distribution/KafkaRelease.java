@@ -6,12 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The number of a Kafka release.
+ * The version number of a Kafka release.
  *
- * @param major the first number
- * @param minor the second number
- * @param patch the third number
- * @param qualifier what follows the numbers, such as {@code -rc1}, or an empty text
+ * @param major the major version
+ * @param minor the minor version
+ * @param patch the patch version
+ * @param qualifier the suffix, such as {@code -rc1}, or an empty string
  */
 public record KafkaRelease(int major, int minor, int patch, String qualifier) implements Comparable<KafkaRelease> {
     private static final Pattern FORM =
@@ -22,11 +22,11 @@ public record KafkaRelease(int major, int minor, int patch, String qualifier) im
             .thenComparing(KafkaRelease::qualifier);
 
     /**
-     * Reads a release number.
+     * Parses a release number.
      *
      * @param text a release as Kafka writes it, such as {@code 3.9.2}
      * @return its number
-     * @throws IllegalArgumentException if the text is no release number with three parts
+     * @throws IllegalArgumentException if the text is not a three-part version number
      */
     public static KafkaRelease of(String text) {
         Matcher matcher = FORM.matcher(text);
@@ -42,10 +42,10 @@ public record KafkaRelease(int major, int minor, int patch, String qualifier) im
     }
 
     /**
-     * Tells whether this is the given release line or a later one.
+     * Returns whether this is the given release line or a later one.
      *
-     * @param otherMajor the first number of the line
-     * @param otherMinor the second number of the line
+     * @param otherMajor the major version to compare with
+     * @param otherMinor the minor version to compare with
      * @return whether this release is of that line or later
      */
     public boolean isAtLeast(int otherMajor, int otherMinor) {

@@ -10,10 +10,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal, public only for another package of Quorate: the directory that keeps what is slow to create. It may be
- * deleted at any time; everything in it is made again.
+ * Internal, public only for another package of Quorate: a cache directory for files that are slow to create. It may be deleted at any time;
+ * its contents are recreated.
  *
- * <p>It is the system property {@value #PROPERTY}; else {@code quorate} below {@code XDG_CACHE_HOME}; else
+ * <p>Its location is the system property {@value #PROPERTY}; else {@code quorate} below {@code XDG_CACHE_HOME}; else
  * {@code ~/.cache/quorate}.
  */
 public final class QuorateCache {
@@ -38,7 +38,7 @@ public final class QuorateCache {
     /**
      * Returns a cache in a directory of the caller's choice.
      *
-     * @param root the directory; made when first needed
+     * @param root the directory; created when first needed
      * @return a cache there
      */
     public static QuorateCache in(Path root) {
@@ -59,11 +59,11 @@ public final class QuorateCache {
     }
 
     /**
-     * Returns a directory of the cache, made if it is missing.
+     * Returns a directory of the cache, created if it is missing.
      *
-     * @param name what the directory holds
+     * @param name the name of the subdirectory
      * @return the directory
-     * @throws UncheckedIOException if it cannot be made
+     * @throws UncheckedIOException if it cannot be created
      */
     public Path directory(String name) {
         try {
@@ -79,7 +79,7 @@ public final class QuorateCache {
      * Writes a file so that a reader sees either all of it or nothing, even when several processes write it at once.
      *
      * @param file the file
-     * @param content what it is to hold
+     * @param content the bytes to write
      * @throws UncheckedIOException if it cannot be written
      */
     public static void write(Path file, byte[] content) {

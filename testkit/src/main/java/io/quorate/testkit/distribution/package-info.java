@@ -1,7 +1,4 @@
-/**
- * The jars of any Kafka release: from Maven, from an unpacked download, or from a directory; and the cache directory that
- * keeps what was found.
- */
+/** Resolves the jars of any Kafka release from Maven, an unpacked download or a directory, and caches the results. */
 @NullMarked
 package io.quorate.testkit.distribution;
 

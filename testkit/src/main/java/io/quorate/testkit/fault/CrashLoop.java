@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node that is killed each time it has come up. */
+/** A fault that repeatedly kills and restarts a node. */
 public final class CrashLoop implements Fault {
     /** No test wants more, and one that forgets to close has an end. */
     private static final int AT_MOST = 1_000;
@@ -79,7 +79,7 @@ public final class CrashLoop implements Fault {
         return "crash loop of node " + nodeId + ", killed " + Texts.count(crashes.get(), "time") + " so far";
     }
 
-    /** {@inheritDoc} The node runs then. */
+    /** {@inheritDoc} The node is left running. */
     @Override
     public void undo() {
         if (!closed.compareAndSet(false, true)) {

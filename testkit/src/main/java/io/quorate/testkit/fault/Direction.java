@@ -6,10 +6,10 @@ package io.quorate.testkit.fault;
  * in one direction only. A one-way fault means that one side cannot connect to the other.
  */
 public enum Direction {
-    /** Those that the node opens to others: it cannot fetch, but can be fetched from. */
+    /** Connections that the node opens to others: it cannot fetch, but can be fetched from. */
     OUTGOING,
-    /** Those that others open to the node: it cannot be fetched from, but can fetch. */
+    /** Connections that others open to the node: it cannot be fetched from, but can fetch. */
     INCOMING,
-    /** All of them. */
+    /** Connections opened by either side. */
     BOTH
 }

@@ -4,22 +4,22 @@ package io.quorate.testkit.fault;
 /** A fault that lasts until it is closed. Thread-safe. */
 public interface Fault extends AutoCloseable {
     /**
-     * Returns the node that it was begun for; for a role, the node that had it then.
+     * Returns the affected node. If the fault targeted a role, this is the node that had the role at injection.
      *
-     * @return a node id, or -1 if it was begun for no node
+     * @return a node id, or -1 if the fault is not specific to a node
      */
     int nodeId();
 
     /**
-     * Returns what was done, for people.
+     * Returns a human-readable description of the fault.
      *
      * @return such as "killed node 2"
      */
     String describe();
 
     /**
-     * Undoes the fault. Does nothing if it has been undone. What the cluster needs to recover from it is not waited for,
-     * except that a node that is started again takes part: see {@link Recovery}.
+     * Undoes the fault, unless it is already undone. Waits for a restarted node to rejoin, but not for the cluster to recover; for that,
+     * see {@link Recovery}.
      *
      * @throws FaultException if it cannot be undone
      */

@@ -3,58 +3,58 @@ package io.quorate.testkit.fault;
 
 import java.time.Duration;
 
-/** A fault that a {@link FaultSchedule} can draw. Later releases may add constants. */
+/** A fault that a {@link FaultSchedule} can inject. Later releases may add constants. */
 public enum FaultKind {
-    /** SIGKILL, and a start. */
+    /** Kills the node with SIGKILL, then restarts it. */
     KILL {
         @Override
         Fault begin(Faults faults, Target target) {
             return faults.kill(target);
         }
     },
-    /** SIGTERM, and a start. */
+    /** Stops the node with SIGTERM, then restarts it. */
     STOP {
         @Override
         Fault begin(Faults faults, Target target) {
             return faults.stop(target);
         }
     },
-    /** SIGSTOP, and SIGCONT. */
+    /** Freezes the node with SIGSTOP, then resumes it with SIGCONT. */
     PAUSE {
         @Override
         Fault begin(Faults faults, Target target) {
             return faults.pause(target);
         }
     },
-    /** Cut off from all other nodes and all clients. Needs links. */
+    /** Isolates the node from all other nodes and all clients. Requires a cluster built with {@code links()}. */
     CUT {
         @Override
         Fault begin(Faults faults, Target target) {
             return faults.links(target).cut();
         }
     },
-    /** Cut off from the other brokers alone. Needs links. */
+    /** Isolates the node from the other brokers only. Requires a cluster built with {@code links()}. */
     CUT_FROM_BROKERS {
         @Override
         Fault begin(Faults faults, Target target) {
             return faults.links(target).with(Peers.BROKERS).cut();
         }
     },
-    /** Cut off from the controllers alone. Needs links. */
+    /** Isolates the node from the controllers only. Requires a cluster built with {@code links()}. */
     CUT_FROM_CONTROLLERS {
         @Override
         Fault begin(Faults faults, Target target) {
             return faults.links(target).with(Peers.CONTROLLERS).cut();
         }
     },
-    /** Cut off from clients alone. Needs links. */
+    /** Isolates the node from clients only. Requires a cluster built with {@code links()}. */
     CUT_FROM_CLIENTS {
         @Override
         Fault begin(Faults faults, Target target) {
             return faults.links(target).with(Peers.CLIENTS).cut();
         }
     },
-    /** 100 ms later, each way, on all its links. Needs links. */
+    /** Adds 100 ms of latency in each direction on all the node's links. Requires a cluster built with {@code links()}. */
     SLOW {
         @Override
         Fault begin(Faults faults, Target target) {

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a run of a schedule did.
+ * The result of running a fault schedule.
  *
- * @param seed repeats its steps
- * @param took from its begin until the cluster was whole at its end
- * @param steps the steps that were done, in the order of their begin
+ * @param seed the seed that reproduces the schedule
+ * @param took the time from the start of the run until the cluster's final recovery
+ * @param steps the executed steps, ordered by start time
  */
 public record FaultRun(long seed, Duration took, List<Done> steps) {
     /** Copies the steps. */
@@ -18,10 +18,10 @@ public record FaultRun(long seed, Duration took, List<Done> steps) {
     }
 
     /**
-     * A step that was done.
+     * An executed step.
      *
-     * @param step as it was planned
-     * @param begun when it really began, from the begin of the run
+     * @param step the planned step
+     * @param begun when the fault was injected, relative to the start of the run
      * @param undone when it was undone
      */
     public record Done(FaultStep step, Duration begun, Duration undone) {}

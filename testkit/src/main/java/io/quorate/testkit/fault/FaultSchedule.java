@@ -18,8 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Random faults within limits, which a seed repeats. The same seed, nodes and limits give the same steps, on any
- * machine and JDK.
+ * A reproducible schedule of random faults. The same seed, nodes and limits give the same steps, on any machine and JDK.
  *
  * <pre>{@code
  * FaultSchedule schedule = FaultSchedule.seeded(seed).over(Duration.ofMinutes(5)).steps(cluster);
@@ -40,9 +39,9 @@ public final class FaultSchedule {
     }
 
     /**
-     * Begins to describe a schedule.
+     * Returns a builder for a schedule.
      *
-     * @param seed any number; the one that a failed run has printed repeats it
+     * @param seed the random seed; pass the one that a failed run printed to reproduce its schedule
      * @return a builder
      */
     public static FaultScheduleBuilder seeded(long seed) {
@@ -97,9 +96,9 @@ public final class FaultSchedule {
     }
 
     /**
-     * Returns what is to be done.
+     * Returns the planned faults.
      *
-     * @return the steps, in the order of their begin
+     * @return the steps, ordered by start time
      */
     public List<FaultStep> steps() {
         return steps;
@@ -110,14 +109,14 @@ public final class FaultSchedule {
     }
 
     /**
-     * Runs the schedule on a cluster, in this thread, and prints the seed first. No step begins before the cluster has
-     * recovered from as many as the limits ask for, so a run can take longer than planned, but never disturbs more nodes.
-     * At its end all faults are undone, whatever happened, and the cluster is whole.
+     * Prints the seed, then runs the schedule in the calling thread. Each step waits until the cluster has recovered enough to stay within
+     * the limit on affected nodes, so a run can take longer than planned. All faults are undone at the end, even after a failure, and the
+     * cluster has recovered when this method returns.
      *
      * @param cluster a cluster with the nodes that the schedule was made for
-     * @return what was done, and when
-     * @throws FaultException if a fault cannot be begun or undone, or the cluster does not recover in time; the message holds
-     *     the seed
+     * @return the executed steps and their timing
+     * @throws FaultException if a fault cannot be injected or undone, or the cluster does not recover in time; the message includes the
+     *     seed
      */
     public FaultRun runOn(TestCluster cluster) {
         Set<Integer> nodeIds =

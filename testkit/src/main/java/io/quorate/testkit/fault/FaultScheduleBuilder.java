@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The limits of a {@link FaultSchedule}. */
+/** Builds a {@link FaultSchedule}. */
 public final class FaultScheduleBuilder {
     private final long seed;
     private Set<FaultKind> kinds = EnumSet.of(FaultKind.KILL, FaultKind.STOP, FaultKind.PAUSE);
@@ -24,11 +24,11 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Sets what can happen. If not set, {@code KILL}, {@code STOP} and {@code PAUSE}, which need no links.
+     * Sets the kinds of fault to choose from. If not set, {@code KILL}, {@code STOP} and {@code PAUSE}, which need no links.
      *
      * @param first one kind
      * @param more other kinds
-     * @return this
+     * @return this builder
      */
     public FaultScheduleBuilder kinds(FaultKind first, FaultKind... more) {
         kinds = EnumSet.of(first, more);
@@ -36,11 +36,11 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Sets how many nodes suffer at the same time, counted until the cluster has recovered from it. If not set, 1: three nodes
-     * survive that with all that was acknowledged.
+     * Sets how many nodes may be affected at once. A node counts as affected until the cluster has recovered from its fault. The default is
+     * 1, which a three-node cluster survives without losing acknowledged records.
      *
      * @param nodes at least 1
-     * @return this
+     * @return this builder
      */
     public FaultScheduleBuilder disturbedAtMost(int nodes) {
         if (nodes < 1) {
@@ -53,8 +53,8 @@ public final class FaultScheduleBuilder {
     /**
      * Sets how long the schedule is. If not set, one minute.
      *
-     * @param newLength until the last fault is undone
-     * @return this
+     * @param newLength the time by which the last fault is scheduled to be undone
+     * @return this builder
      */
     public FaultScheduleBuilder over(Duration newLength) {
         length = positive("The length of a schedule", newLength);
@@ -64,9 +64,9 @@ public final class FaultScheduleBuilder {
     /**
      * Sets how long a fault lasts. If not set, from 1 to 5 seconds.
      *
-     * @param newShortest at least
-     * @param newLongest at most
-     * @return this
+     * @param newShortest the minimum duration
+     * @param newLongest the maximum duration
+     * @return this builder
      */
     public FaultScheduleBuilder lasting(Duration newShortest, Duration newLongest) {
         if (newLongest.compareTo(newShortest) < 0) {
@@ -79,10 +79,10 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Sets how long a node is left in peace between two faults. If not set, 2 seconds.
+     * Sets the pause between two faults on a node. If not set, 2 seconds.
      *
-     * @param newPause at least
-     * @return this
+     * @param newPause the minimum pause
+     * @return this builder
      */
     public FaultScheduleBuilder pause(Duration newPause) {
         pause = positive("The pause between faults", newPause);
@@ -97,9 +97,9 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Draws the steps for the nodes of a cluster.
+     * Generates the steps for the nodes of a cluster.
      *
-     * @param cluster its nodes are those that can be disturbed
+     * @param cluster the cluster whose nodes may be targeted
      * @return the schedule
      */
     public FaultSchedule steps(TestCluster cluster) {
@@ -107,9 +107,9 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Draws the steps.
+     * Generates the steps.
      *
-     * @param nodeIds the nodes that can be disturbed, at least one
+     * @param nodeIds the nodes that may be targeted; at least one
      * @return the schedule
      */
     public FaultSchedule steps(Set<Integer> nodeIds) {

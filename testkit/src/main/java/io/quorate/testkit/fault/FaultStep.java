@@ -6,17 +6,17 @@ import java.time.Duration;
 /**
  * One fault of a schedule.
  *
- * @param begin when it begins, from the begin of the run
+ * @param begin when the fault is injected, relative to the start of the run
  * @param lasts how long until it is undone
- * @param kind what is done
- * @param nodeId to which node
+ * @param kind the kind of fault
+ * @param nodeId the target node
  */
 public record FaultStep(Duration begin, Duration lasts, FaultKind kind, int nodeId) {
     Duration end() {
         return begin.plus(lasts);
     }
 
-    /** {@return the step as a line} */
+    /** {@return a one-line description of the step} */
     public String describe() {
         return "at " + begin.toMillis() + " ms, for " + lasts.toMillis() + " ms: " + kind + " node " + nodeId;
     }

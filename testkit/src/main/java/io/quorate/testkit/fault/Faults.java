@@ -12,9 +12,8 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Predicate;
 
 /**
- * Kills, stops, pauses and cuts off the nodes of a cluster, fills their disks, and undoes all of it. Each is undone
- * when it is closed; those still open are undone when this is closed, the last first, and at the latest when the
- * cluster is closed.
+ * Injects faults into a cluster: kills, stops, pauses and isolates nodes, and fills their disks. Closing a fault undoes it. Faults that are
+ * still active are undone in reverse order when this object is closed, and end at the latest when the cluster is closed.
  *
  * <pre>{@code
  * try (Faults faults = Faults.on(cluster)) {
@@ -35,10 +34,10 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Returns faults for a cluster; none begins yet.
+     * Returns a fault injector for a cluster, without injecting a fault.
      *
      * @param cluster a running cluster
-     * @return faults, to be closed
+     * @return the injector, which the caller must close
      */
     public static Faults on(TestCluster cluster) {
         Faults faults = new Faults(cluster);
@@ -50,7 +49,7 @@ public final class Faults implements AutoCloseable {
      * Kills a node (SIGKILL).
      *
      * @param target the node
-     * @return starts the node again when closed
+     * @return a fault that restarts the node when closed
      */
     public Fault kill(Target target) {
         int nodeId = running(target);
@@ -59,10 +58,10 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Kills all nodes of a rack that run (SIGKILL), at the same time.
+     * Kills all running nodes of a rack simultaneously (SIGKILL).
      *
      * @param rack a value of {@code broker.rack}
-     * @return starts these nodes again, at the same time, when closed; it is named after the first of them
+     * @return a fault that restarts these nodes in parallel when closed; its node id is that of the first node
      */
     public Fault killRack(String rack) {
         return killTogether(
@@ -70,9 +69,9 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Kills all nodes that run (SIGKILL), at the same time, as when the power fails.
+     * Kills all running nodes simultaneously (SIGKILL), as in a power failure.
      *
-     * @return starts these nodes again, at the same time, when closed; it is named after the first of them
+     * @return a fault that restarts these nodes in parallel when closed; its node id is that of the first node
      */
     public Fault killAll() {
         return killTogether("all nodes", node -> true);
@@ -95,7 +94,7 @@ public final class Faults implements AutoCloseable {
      * Stops a node as an operator would (SIGTERM, controlled shutdown).
      *
      * @param target the node
-     * @return starts the node again when closed
+     * @return a fault that restarts the node when closed
      */
     public Fault stop(Target target) {
         int nodeId = running(target);
@@ -104,11 +103,11 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Hangs a node (SIGSTOP, or the freezer of a container): its connections stay open, and nothing answers. If this JVM is
-     * killed meanwhile, a process that hangs is killed, too.
+     * Freezes a node (SIGSTOP, or the container's freezer): its connections stay open, but it does not respond. If this JVM is killed in
+     * the meantime, a frozen process is killed too.
      *
      * @param target the node
-     * @return lets the node continue when closed
+     * @return a fault that resumes the node when closed
      * @throws UnsupportedOperationException if this system cannot freeze a process: on Windows, or without {@code sh}
      */
     public Fault pause(Target target) {
@@ -118,7 +117,7 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Stops a node as an operator would and starts it again, and waits until it takes part. There is nothing to undo.
+     * Restarts a node with a controlled shutdown, and waits until it has rejoined the cluster. There is nothing to undo.
      *
      * @param target the node
      * @return the node that was restarted
@@ -131,11 +130,11 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Kills a node again and again, each time after it has come up.
+     * Repeatedly kills and restarts a node.
      *
      * @param target the node
-     * @param alive how long it lives between its start and its end
-     * @return ends the loop and leaves the node running when closed
+     * @param alive how long the node runs before each kill
+     * @return a fault that ends the loop and leaves the node running when closed
      */
     public CrashLoop crashLoop(Target target, Duration alive) {
         int nodeId = running(target);
@@ -145,22 +144,22 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Begins to say which links of a node are to suffer.
+     * Returns a builder for network faults on a node's links.
      *
      * @param target the node
-     * @return a description; nothing happens before one of its faults is named
+     * @return the builder; nothing is injected until one of its fault methods is called
      */
     public LinkFaults links(Target target) {
         return new LinkFaults(this, target);
     }
 
     /**
-     * Lets no file of a node grow any more, as when its disks are full: writes fail with an {@link java.io.IOException}. A
-     * broker with one log dir ends itself soon after. Its log file cannot grow either, so what it says meanwhile is lost.
-     * Linux only ({@code prlimit}); no root is needed.
+     * Simulates full disks by preventing a node's files from growing: writes fail with an {@link java.io.IOException}. A broker with one
+     * log dir exits soon after. The server log cannot grow either, so messages logged during the fault are lost. Linux only
+     * ({@code prlimit}); does not need root.
      *
      * @param target the node
-     * @return makes room and restarts the node when closed: Kafka takes no log dir back while it runs
+     * @return a fault that lifts the limit and restarts the node when closed, because an offline log dir needs a restart
      */
     public Fault fillDisk(Target target) {
         int nodeId = running(target);
@@ -168,11 +167,11 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Takes the last log dir of a node away, as a disk that fails. The broker notices when it next writes a checkpoint there
-     * or makes a file, at most some seconds later: it ends itself if this was its only log dir, and else continues without it.
+     * Simulates a disk failure by removing a node's last log dir. The broker notices within seconds, when it next writes a checkpoint or
+     * creates a file there. It exits if this was its only log dir, and otherwise continues without it.
      *
      * @param target the node
-     * @return puts the log dir back as it was and restarts the node when closed: Kafka takes no log dir back while it runs
+     * @return a fault that restores the log dir and restarts the node when closed, because an offline log dir needs a restart
      */
     public Fault failLogDir(Target target) {
         int nodeId = running(target);
@@ -181,14 +180,14 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Shifts the clock that Kafka reads on a node ({@link System#currentTimeMillis}); time continues as fast as before, and
-     * what is measured with {@link System#nanoTime} is not touched. An agent is attached to the process for it, so this JVM
-     * has to be a JDK's, with the module {@code jdk.attach}. A node that is started again has the right time.
+     * Shifts a node's wall clock ({@link System#currentTimeMillis}). The clock rate and {@link System#nanoTime} are unaffected. This
+     * attaches an agent to the process, so the test must run on a JDK with the {@code jdk.attach} module. Restarting the node resets its
+     * clock.
      *
      * @param target the node
-     * @param offset by how much; negative for the past
-     * @return sets the clock right when closed; if that would turn it back, the node is killed and started again instead, as
-     *     a running Kafka whose clock goes back may not connect to anybody until the clock is where it was
+     * @param offset the amount to shift by; negative for the past
+     * @return a fault that resets the clock when closed. If that would move the clock backwards, the node is killed and restarted instead,
+     *     because Kafka may otherwise be unable to connect until the clock has caught up
      */
     public Fault shiftClock(Target target, Duration offset) {
         int nodeId = running(target);
@@ -198,13 +197,12 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Moves the leaders of all partitions that a node leads to other replicas in their ISR: what clients see of a controlled
-     * shutdown, while the node runs. It is made by the admin client alone ({@code alterPartitionReassignments}, with the
-     * replicas in another order, and {@code electLeaders}), so also in clusters that {@link TestCluster#connect} reached. Needs
-     * Kafka 2.4.
+     * Moves the leadership of all partitions that a node leads to other in-sync replicas. To clients this looks like a controlled shutdown,
+     * but the node keeps running. It uses only the admin client ({@code alterPartitionReassignments} to reorder the replicas, then
+     * {@code electLeaders}), so it also works on clusters from {@link TestCluster#connect}. Needs Kafka 2.4.
      *
      * @param target the node
-     * @return puts the replicas into their order again when closed, whose first ones lead then
+     * @return a fault that restores the replica order and the preferred leaders when closed
      * @throws FaultException if no other replica could lead
      */
     public Fault moveLeaders(Target target) {
@@ -212,12 +210,12 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Lets the brokers throttle all clients that have no quota of their own: what each client id sends to a broker, and what
-     * it reads from it ({@code producer_byte_rate}, {@code consumer_byte_rate}). It is made by the admin client alone, so also
-     * in clusters that {@link TestCluster#connect} reached; each broker hears of it a moment later. Needs Kafka 2.6.
+     * Throttles all clients without a quota of their own, per client id and broker ({@code producer_byte_rate},
+     * {@code consumer_byte_rate}). It uses only the admin client, so it also works on clusters from {@link TestCluster#connect}. The quotas
+     * take a moment to reach each broker. Needs Kafka 2.6.
      *
      * @param bytesPerSecond at least 1
-     * @return sets the quotas to what they were when closed; it has no node
+     * @return a fault, not specific to a node, that restores the previous quotas when closed
      */
     public Fault throttleClients(long bytesPerSecond) {
         return added(ThrottledClients.to(bytesPerSecond, cluster.admin(), open::remove));
@@ -228,13 +226,13 @@ public final class Faults implements AutoCloseable {
         return fault;
     }
 
-    /** {@return the faults that have not been undone; in the order in which they began} */
+    /** {@return the active faults, in the order of injection} */
     public List<Fault> open() {
         return List.copyOf(open);
     }
 
     /**
-     * Undoes what is open, the last first. Others can be begun then.
+     * Undoes all active faults in reverse order. New faults can be injected afterwards.
      *
      * @throws FaultException if some could not be undone
      */
@@ -243,9 +241,9 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Undoes what is open, the last first. One that cannot be undone does not keep the others from it.
+     * Undoes all active faults in reverse order, and continues if one of them cannot be undone.
      *
-     * @throws FaultException if some could not be undone; the others are its suppressed exceptions
+     * @throws FaultException if a fault could not be undone; further failures are attached as suppressed exceptions
      */
     @Override
     public void close() {

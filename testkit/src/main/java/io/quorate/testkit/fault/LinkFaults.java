@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Faults of the links of one node. They need a cluster that was built with
- * {@link io.quorate.testkit.cluster.TestClusterBuilder#links()}. What a node sends to itself is never touched.
+ * Injects network faults on the links of one node. Requires a cluster that was built with
+ * {@link io.quorate.testkit.cluster.TestClusterBuilder#links()}. A node's connections to itself are never affected.
  *
  * <pre>{@code
  * faults.links(Target.leaderOf("orders", 0)).with(Peers.BROKERS).direction(Direction.OUTGOING).cut();
@@ -60,9 +60,9 @@ public final class LinkFaults {
     }
 
     /**
-     * Sets who opens the connections. If not set, both sides.
+     * Selects connections by the side that opens them. The default is both sides.
      *
-     * @param newDirection seen from the node
+     * @param newDirection the direction, relative to the target node
      * @return this
      */
     public LinkFaults direction(Direction newDirection) {
@@ -71,37 +71,36 @@ public final class LinkFaults {
     }
 
     /**
-     * Cuts the links: nothing gets through and nobody is told, as when a network drops packets. Connections are not closed by
-     * this; their ends may give up on them.
+     * Cuts the links silently, like a network that drops all packets. Connections are not closed, but either end may time out.
      *
-     * @return heals the links when closed
+     * @return a fault that restores the links when closed
      */
     public Fault cut() {
         return impose("cut", LinkCondition.cut());
     }
 
     /**
-     * Delays all that passes.
+     * Adds latency to all traffic on the links.
      *
-     * @param oneWay the delay of each direction; a request and its answer take twice as much
-     * @return makes the links fast again when closed
+     * @param oneWay the delay in each direction; a round trip takes twice as long
+     * @return a fault that removes the latency when closed
      */
     public Fault slow(Duration oneWay) {
         return impose("slowed down by " + oneWay.toMillis() + " ms each way", LinkCondition.latency(oneWay));
     }
 
     /**
-     * Limits how much passes, for each link and each direction.
+     * Limits the bandwidth of each link in each direction.
      *
      * @param bytesPerSecond at least 1
-     * @return lifts the limit when closed
+     * @return a fault that lifts the limit when closed
      */
     public Fault throttle(long bytesPerSecond) {
         return impose("throttled to " + bytesPerSecond + " B/s", LinkCondition.bandwidth(bytesPerSecond));
     }
 
     /**
-     * Resets the connections that are open now, once. There is nothing to undo: new ones can be made at once.
+     * Resets the currently open connections. There is nothing to undo, because peers can reconnect immediately.
      *
      * @return how many connections were reset
      */

@@ -3,16 +3,16 @@ package io.quorate.testkit.fault;
 
 import io.quorate.testkit.link.Traffic;
 
-/** Who is at the other end of a node's links. */
+/** The kinds of peer at the other end of a node's links. */
 public enum Peers {
-    /** The other brokers: replication, what brokers ask each other, and with ZooKeeper what a controller tells them. */
+    /** The other brokers: replication, other inter-broker requests and, in ZooKeeper mode, requests from the controller. */
     BROKERS(Traffic.BROKER),
     /**
-     * The controllers, and as a controller also the brokers that follow it: heartbeats, metadata, votes. With ZooKeeper,
-     * ZooKeeper: sessions, metadata, and who is the controller.
+     * The controllers and, if the node is a controller, the brokers that connect to it: heartbeats, metadata and votes. In ZooKeeper mode
+     * this means ZooKeeper: sessions, metadata and controller election.
      *
-     * <p>A broker that is cut off from them keeps serving outdated metadata, in which it is online and leads. Assertions see that if their
-     * client is connected to it, so cut {@link #CLIENTS} too.
+     * <p>A broker that is cut off from them keeps serving outdated metadata, in which it is online and still a leader. Assertions see that
+     * if their client is connected to it, so cut {@link #CLIENTS} too.
      */
     CONTROLLERS(Traffic.CONTROLLER),
     /** Producers, consumers and admin clients. */

@@ -43,21 +43,21 @@ public final class Recovery {
     }
 
     /**
-     * Returns what looks at a cluster.
+     * Returns a recovery check for a cluster.
      *
      * @param cluster a running cluster
-     * @return its recovery
+     * @return the check
      */
     public static Recovery of(TestCluster cluster) {
         return new Recovery(cluster, Time.system());
     }
 
     /**
-     * Waits until the cluster is whole.
+     * Waits until the cluster has recovered.
      *
-     * @param atMost how long
+     * @param atMost the maximum time to wait
      * @return how long it took
-     * @throws FaultException if it is not whole in time; the message says all that is missing
+     * @throws FaultException if the cluster does not recover in time; the message lists all unmet conditions
      */
     public Duration await(Duration atMost) {
         long start = time.nanos();
@@ -87,9 +87,9 @@ public final class Recovery {
     }
 
     /**
-     * Returns what the cluster lacks now.
+     * Returns the recovery conditions that are currently unmet.
      *
-     * @return one line for each thing that is missing; nothing if the cluster is whole
+     * @return one line for each condition; empty if the cluster has recovered
      */
     public List<String> missing() {
         return missingBesides(Set.of());

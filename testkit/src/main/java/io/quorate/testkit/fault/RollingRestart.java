@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restarts all nodes, or some, one after the other, the active controller last, and waits before and after each until the cluster is
- * {@linkplain Recovery whole}.
+ * Restarts all or selected nodes one at a time, the active controller last. Before and after each restart, it waits until the cluster has
+ * {@linkplain Recovery recovered}.
  */
 public final class RollingRestart {
     private final TestCluster cluster;
@@ -35,9 +35,9 @@ public final class RollingRestart {
      * A node that was restarted.
      *
      * @param nodeId its id
-     * @param stop from the signal to the end of the process
-     * @param start from the start of the process until the node took part
-     * @param recovery from then until the cluster was whole
+     * @param stop the time from the signal until the process exited
+     * @param start the time from the start of the process until the node rejoined
+     * @param recovery the time from rejoining until the cluster recovered
      */
     public record Restarted(int nodeId, Duration stop, Duration start, Duration recovery) {}
 
@@ -45,16 +45,16 @@ public final class RollingRestart {
      * Returns a rolling restart that has not begun.
      *
      * @param cluster a running cluster
-     * @return a description
+     * @return the restart, to be configured and run
      */
     public static RollingRestart of(TestCluster cluster) {
         return new RollingRestart(cluster);
     }
 
     /**
-     * Sets how long the cluster may take to be whole, before the first restart and after each. If not set, 60 seconds.
+     * Sets how long the cluster may take to recover, before the first restart and after each. If not set, 60 seconds.
      *
-     * @param timeout how long
+     * @param timeout the maximum time to wait
      * @return this
      */
     public RollingRestart nodeTimeout(Duration timeout) {
@@ -63,9 +63,9 @@ public final class RollingRestart {
     }
 
     /**
-     * Sets which Kafka each node runs when it starts again. If not set, the one that it ran.
+     * Sets the Kafka distribution to install on each node during its restart. By default, each node keeps its own.
      *
-     * @param newDistribution another Kafka
+     * @param newDistribution the distribution to install
      * @return this
      */
     public RollingRestart installing(KafkaDistribution newDistribution) {
@@ -85,10 +85,10 @@ public final class RollingRestart {
     }
 
     /**
-     * Sets with which properties each node starts again, as {@link TestCluster#configure} does. If not set, with those that it had.
+     * Changes each node's properties during its restart, as {@link TestCluster#configure} does. By default, they are unchanged.
      *
-     * @param newSet keys with their values
-     * @param newWithout keys that it is to have no value for
+     * @param newSet the properties to set
+     * @param newWithout the keys to remove
      * @return this
      */
     public RollingRestart configuring(Map<String, String> newSet, Set<String> newWithout) {
@@ -100,8 +100,8 @@ public final class RollingRestart {
     /**
      * Restarts the nodes.
      *
-     * @return what was done, in order
-     * @throws FaultException if the cluster is not whole in time; the nodes that are left are not restarted then
+     * @return the restarted nodes with their timings, in order
+     * @throws FaultException if the cluster does not recover in time; the remaining nodes are not restarted
      */
     public List<Restarted> run() {
         if (nodeIds != null && nodeIds.isEmpty()) {

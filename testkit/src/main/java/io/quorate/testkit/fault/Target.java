@@ -4,15 +4,15 @@ package io.quorate.testkit.fault;
 import io.quorate.testkit.cluster.TestCluster;
 import org.apache.kafka.common.TopicPartition;
 
-/** The node that a fault is for, looked up when the fault begins. */
+/** Selects the node that a fault affects. It is resolved when the fault is injected. */
 @FunctionalInterface
 public interface Target {
     /**
-     * Returns the node as of now.
+     * Resolves the target against the current state of the cluster.
      *
-     * @param cluster the cluster to look at
+     * @param cluster the cluster to query
      * @return a node id
-     * @throws FaultException if there is none
+     * @throws FaultException if no node matches
      */
     int nodeId(TestCluster cluster);
 

@@ -1,4 +1,4 @@
-/** Faults of a test cluster that are undone when they are closed, random schedules of them, and rolling restarts. */
+/** Fault injection for test clusters: faults that are undone on close, random fault schedules, and rolling restarts. */
 @NullMarked
 package io.quorate.testkit.fault;
 

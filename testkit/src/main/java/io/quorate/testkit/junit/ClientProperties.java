@@ -15,7 +15,7 @@ public @interface ClientProperties {
     /**
      * Returns the properties.
      *
-     * @return each as {@code key=value}, by Kafka's keys; they win over ours
+     * @return Kafka client configs, each as {@code key=value}; they override the testkit's defaults
      */
     String[] value();
 }

@@ -12,20 +12,19 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Makes a method a test that runs once for each of these Kafka releases; there it stands in place of {@code @Test}. On a class,
- * all its tests and nested classes run on the first of them, then on the next; {@code @BeforeAll} and {@code @AfterAll} of the
- * class, which JUnit calls once, are given no cluster. Needs JUnit 5.13.
+ * Runs a test once for each of the given Kafka releases. On a method, it replaces {@code @Test}. On a class, all tests and nested classes
+ * run on one release before the next; JUnit calls the class's {@code @BeforeAll} and {@code @AfterAll} methods only once, and no cluster is
+ * injected into them. Needs JUnit 5.13.
  *
  * <pre>{@code
  * @KafkaVersions({"3.9.2", "4.3.1"})
  * void readsWhatItWrote(TestCluster cluster, @KafkaTopic String orders) { ... }
  * }</pre>
  *
- * <p>All else of the cluster is as the closest {@link KafkaTest} says, or as that annotation's defaults do. If that one is on a
- * class, or this one is, the tests of the class share one cluster for each release, until the last of them; if it is on the
- * method, or this one is and there is none, every run has a cluster of its own. Releases are named in one place: a method or a
- * nested class whose class names some already is refused. It may be on another annotation, which then carries the releases of
- * a team.
+ * <p>Other cluster settings come from the nearest {@link KafkaTest}, or from its defaults. If either annotation is on a class, the tests of
+ * that class share one cluster per release until the last test ends. If {@code KafkaTest} is on the method, or is absent and this
+ * annotation is on the method, each invocation gets its own cluster. A method or nested class cannot declare releases if its enclosing
+ * class already does. It can be used as a meta-annotation to define a team's standard releases.
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

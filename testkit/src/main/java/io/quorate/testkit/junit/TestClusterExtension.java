@@ -12,19 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One cluster for all tests of a class.
+ * A JUnit extension that provides one cluster for all tests of a class.
  *
  * <pre>{@code
  * @RegisterExtension
  * static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder().nodes(3));
  * }</pre>
  *
- * <p>The cluster starts before the first test and is closed after the last, whatever becomes of them. If a test failed, the
- * files of its nodes are kept, and where they are is logged; else they are deleted. Classes that run in parallel have a
- * cluster each.
+ * <p>The cluster starts before the first test and is closed after the last, regardless of their outcome. If a test failed, the nodes' files
+ * are kept and their location is logged; otherwise they are deleted. Classes that run in parallel each have their own cluster.
  *
- * <p>In a Spring test the application ends with the cluster, so that Spring does not give it to the next class, which would find
- * its brokers gone. {@link KafkaTest} lets classes share both.
+ * <p>In a Spring test, the application context is closed with the cluster, so that the next class does not reuse a context whose brokers
+ * are gone. {@link KafkaTest} lets classes share both.
  */
 public final class TestClusterExtension implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final Logger LOGGER = LoggerFactory.getLogger(TestClusterExtension.class);
@@ -63,7 +62,7 @@ public final class TestClusterExtension implements BeforeAllCallback, AfterEachC
         return running;
     }
 
-    /** {@inheritDoc} A nested class shares the cluster of the class around it. */
+    /** {@inheritDoc} A nested class shares the cluster of its enclosing class. */
     @Override
     public void beforeAll(ExtensionContext context) {
         if (cluster == null) {

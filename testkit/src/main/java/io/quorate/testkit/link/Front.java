@@ -4,11 +4,11 @@ package io.quorate.testkit.link;
 import java.net.InetSocketAddress;
 
 /**
- * Internal, public only for another package of Quorate: a port in front of a listener of a node.
+ * Internal, public only for another package of Quorate: a proxy port in front of a listener of a node.
  *
  * @param port the port that others connect to
  * @param nodeId the node behind it, or {@link Link#ZOOKEEPER}
- * @param forNodes what nodes use the listener for: {@code BROKER} or {@code CONTROLLER}
+ * @param forNodes the traffic that other nodes send to this listener: {@code BROKER} or {@code CONTROLLER}
  * @param destination where the node listens
  */
 public record Front(int port, int nodeId, Traffic forNodes, InetSocketAddress destination) {}

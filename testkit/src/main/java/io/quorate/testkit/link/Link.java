@@ -4,28 +4,28 @@ package io.quorate.testkit.link;
 import java.util.OptionalInt;
 
 /**
- * All connections that one side opens to another for one purpose; requests and their answers go over the same link.
+ * A network link: all connections that one side opens to another for one kind of traffic. Requests and responses use the same link.
  *
- * @param from the node that opens the connections, or nothing for clients
+ * @param from the node that opens the connections, or empty for clients
  * @param to the node that accepts them, or {@link #ZOOKEEPER}
- * @param traffic what they carry
+ * @param traffic the kind of traffic
  */
 public record Link(OptionalInt from, int to, Traffic traffic) {
-    /** In place of a node, where brokers reach ZooKeeper. */
+    /** The pseudo node id that represents ZooKeeper. */
     public static final int ZOOKEEPER = -1;
 
     /**
-     * Tells whether a node is at one end, and something else at the other.
+     * Returns whether the given node is at exactly one end of this link.
      *
      * @param nodeId a node
-     * @return whether a fault of the network around this node can touch the link
+     * @return whether a network fault on this node can affect the link
      */
     public boolean touches(int nodeId) {
         return !isWithin() && (to == nodeId || leaves(nodeId));
     }
 
     /**
-     * Tells whether a node opens the connections.
+     * Returns whether a node opens the connections.
      *
      * @param nodeId a node
      * @return whether it is the opening side
@@ -35,9 +35,9 @@ public record Link(OptionalInt from, int to, Traffic traffic) {
     }
 
     /**
-     * Tells whether both ends are the same node: no network is between them.
+     * Returns whether both ends are the same node: no network is between them.
      *
-     * @return whether a node speaks to itself
+     * @return whether a node connects to itself
      */
     public boolean isWithin() {
         return leaves(to);

@@ -22,8 +22,8 @@ public final class LinkCondition {
     }
 
     /**
-     * Returns a cut: nothing gets through, nobody is told, and what was sent meanwhile arrives when the link is whole again
-     * and the connection still there. So a network that drops packets looks to its ends.
+     * Returns a condition that silently blocks all traffic, like a network that drops packets. Data sent in the meantime is delivered when
+     * the link is restored, if the connection is still open.
      *
      * @return the condition
      */
@@ -32,9 +32,9 @@ public final class LinkCondition {
     }
 
     /**
-     * Returns a delay of every byte, in both directions: a request and its answer take twice as much.
+     * Returns a condition that delays all traffic in both directions, so a round trip incurs the delay twice.
      *
-     * @param oneWay how long a byte is under way, more than zero
+     * @param oneWay the delay in each direction; must be positive
      * @return the condition
      * @throws IllegalArgumentException if it is zero or negative
      */
@@ -46,7 +46,7 @@ public final class LinkCondition {
     }
 
     /**
-     * Returns a limit of what passes in each direction, shared by all connections of a link.
+     * Returns a bandwidth limit for each direction, shared by all connections of a link.
      *
      * @param bytesPerSecond at least 1
      * @return the condition

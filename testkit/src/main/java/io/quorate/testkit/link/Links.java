@@ -12,10 +12,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Internal, public only for another package of Quorate: proxies in front of the listeners of a cluster's nodes. One
- * thread serves them all; a connection costs two sockets and nothing else. Who connects is known by {@linkplain
- * NodeAddress the address it comes from}, so there is one port for a listener and not one for each pair of peers, and a
- * link is there when it is first used.
+ * Internal, public only for another package of Quorate: proxies in front of the listeners of a cluster's nodes. One thread serves them all;
+ * a connection costs two sockets and nothing else. Peers are identified by their {@linkplain NodeAddress source address}, so one port per
+ * listener serves all of them, and a link is created on first use.
  *
  * <p>Thread-safe.
  */
@@ -27,9 +26,9 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * Opens links without any port.
+     * Starts the proxy, initially without any ports.
      *
-     * @return links, to be closed
+     * @return the instance, which the caller must close
      */
     public static Links open() {
         try {
@@ -40,9 +39,9 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * Puts a port in front of a listener, which need not listen yet. Who connects while it does not sees a reset.
+     * Opens a proxy port for a listener. The listener need not be up yet; connections are reset while it is down.
      *
-     * @param front the port and what is behind it
+     * @param front the proxy port and its destination
      * @throws UncheckedIOException if the port is taken
      */
     public void add(Front front) {
@@ -63,11 +62,11 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * Lets links suffer, those that are there and those that come.
+     * Applies a network fault to all matching links, including those created later.
      *
-     * @param which links
-     * @param condition what they suffer from
-     * @return ends the condition when closed
+     * @param which selects the links
+     * @param condition the fault to apply
+     * @return a handle that removes the fault when closed
      */
     public Suffering impose(Predicate<Link> which, LinkCondition condition) {
         Suffering suffering = new Suffering(loop, which, condition);
@@ -76,9 +75,9 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * Resets the connections that links have now; new ones can be made.
+     * Resets the open connections of the matching links. New connections are still accepted.
      *
-     * @param which links
+     * @param which selects the links
      * @return how many connections were reset
      */
     public int reset(Predicate<Link> which) {
@@ -86,7 +85,7 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * Returns what is connected.
+     * Returns the current connection counts.
      *
      * @return the number of open connections of each link that has one
      */

@@ -9,9 +9,9 @@ import java.net.UnknownHostException;
 import java.util.OptionalInt;
 
 /**
- * Internal, public only for another package of Quorate: the loopback address from which a node opens its connections.
- * All of 127.0.0.0/8 is this machine on Linux. Nothing that the node sends is looked into: TLS and SASL make no
- * difference, and no release has to name itself in its requests.
+ * Internal, public only for another package of Quorate: the loopback address from which a node opens its connections. All of 127.0.0.0/8 is
+ * loopback on Linux. Traffic is never inspected, so this works with TLS and SASL, and with releases that do not identify the node in their
+ * requests.
  */
 public final class NodeAddress {
     /** Away from 127.0.0.1, the address of everybody else, and from 127.0.1.1, that of Debian's host names. */
@@ -36,7 +36,7 @@ public final class NodeAddress {
     }
 
     /**
-     * Tells whether this machine has such addresses.
+     * Returns whether this machine has such addresses.
      *
      * @return whether one could be bound
      */

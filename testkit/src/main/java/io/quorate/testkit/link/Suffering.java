@@ -3,7 +3,7 @@ package io.quorate.testkit.link;
 
 import java.util.function.Predicate;
 
-/** Internal, public only for another package of Quorate: a condition that was imposed on links. Thread-safe. */
+/** Internal, public only for another package of Quorate: a handle to an active network fault. Thread-safe. */
 public final class Suffering implements AutoCloseable {
     private final LinkLoop loop;
     private final Predicate<Link> which;

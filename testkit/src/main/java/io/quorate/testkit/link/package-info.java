@@ -1,6 +1,6 @@
 /**
- * TCP links that can be cut, slowed down and reset: proxies within this JVM, without root and without any tool. They know
- * nothing of clusters.
+ * TCP links that can be cut, slowed down and reset: in-process proxies that need neither root nor external tools, and are independent of
+ * any cluster.
  */
 @NullMarked
 package io.quorate.testkit.link;

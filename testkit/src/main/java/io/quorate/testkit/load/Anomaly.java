@@ -4,37 +4,37 @@ package io.quorate.testkit.load;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * One record, or committed offset, with which something was wrong.
+ * A correctness violation that affects one record or committed offset.
  *
- * @param kind what was wrong
+ * @param kind the kind of violation
  * @param partition the partition
- * @param producer the producer's name, or {@code "?"} if the record could not be told
- * @param sequence the number of the record among those of its producer in this partition, from 0; -1 if it could not be told
- * @param offset where it was read; -1 if it was not. Of a commit that regressed, the offset seen; -1 if there was none
+ * @param producer the producer's name, or {@code "?"} if the record could not be identified
+ * @param sequence the record's sequence number for its producer and partition, starting at 0; -1 if unknown
+ * @param offset the offset at which the record was read or, for a commit regression, the observed committed offset; -1 if there is none
  */
 public record Anomaly(Kind kind, TopicPartition partition, String producer, int sequence, long offset) {
-    /** What can be wrong with a record. Later releases may add constants. */
+    /** The kinds of anomaly. Later releases may add constants. */
     public enum Kind {
-        /** Acknowledged, and not in the log. */
+        /** The record was acknowledged but is not in the log. */
         LOST,
-        /** In the log at a second offset. */
+        /** The record appears at more than one offset. */
         DUPLICATED,
-        /** In the log behind a later record of the same producer. */
+        /** The record appears after a later record of the same producer. */
         REORDERED,
-        /** Not as it was sent, or never sent. */
+        /** The record differs from what was sent, or was never sent. */
         CORRUPT,
-        /** Of an aborted transaction, and shown to a reader of committed records. */
+        /** A {@code read_committed} consumer received a record of an aborted transaction. */
         ABORTED_READ,
-        /** Read, and later replaced by another record at the same offset. Counted only. */
+        /** A consumed record was later replaced by another at the same offset. Reported only as a count. */
         REWRITTEN,
-        /** No record: a committed offset of the group that was seen below one that had been acknowledged. */
+        /** The group's committed offset fell below an acknowledged commit. This does not refer to a record. */
         COMMIT_REGRESSED
     }
 
     /**
      * Returns the anomaly in one line.
      *
-     * @return the kind, the record and the place
+     * @return the kind, the record and its location
      */
     public String describe() {
         if (kind == Kind.COMMIT_REGRESSED) {

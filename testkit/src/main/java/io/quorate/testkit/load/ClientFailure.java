@@ -13,15 +13,14 @@ import java.util.Locale;
 /**
  * An error that a producer or a consumer of the workload received, and how often.
  *
- * <p>A failure is a fact, not a verdict: clients meet many while brokers come and go. What it did to the records is in the
- * counts.
+ * <p>Client errors are expected while brokers restart, and do not fail the workload. The record counts show their effect.
  *
- * @param client the producer's name, or the member
- * @param operation what was not done
+ * @param client the name of the producer or group member
+ * @param operation the operation that failed
  * @param error the simple name of the exception's class
- * @param message the message of the first one
- * @param count how often this client met it in this operation
- * @param firstAfter how long after the start of the load it was met first; zero if before
+ * @param message the message of the first occurrence
+ * @param count the number of occurrences for this client and operation
+ * @param firstAfter the time from the start of the load to the first occurrence; zero if it occurred earlier
  */
 public record ClientFailure(
         String client, String operation, String error, String message, long count, Duration firstAfter) {
@@ -46,7 +45,7 @@ public record ClientFailure(
     /**
      * Returns the failure in one line.
      *
-     * @return who could not do what, why, and how often
+     * @return the client, the operation, the error and its count
      */
     public String describe() {
         return String.format(

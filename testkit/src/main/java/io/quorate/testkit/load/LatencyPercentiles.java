@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How long something took, over many records; with three significant digits.
+ * A distribution of record latencies, accurate to three significant digits.
  *
  * @param count how many records were measured
- * @param p50 half of them took no longer
- * @param p99 99 of 100 took no longer
- * @param p999 999 of 1000 took no longer
- * @param max none took longer
+ * @param p50 the median
+ * @param p99 the 99th percentile
+ * @param p999 the 99.9th percentile
+ * @param max the maximum
  */
 public record LatencyPercentiles(long count, Duration p50, Duration p99, Duration p999, Duration max) {
     void write(DataOutput out) throws IOException {

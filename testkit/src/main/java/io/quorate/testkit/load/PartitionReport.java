@@ -7,16 +7,16 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What the workload found in one partition.
+ * The results of a workload for one partition.
  *
  * @param partition the partition
- * @param counts how many records went which way
- * @param faults how many something was wrong with
+ * @param counts the record counts by outcome
+ * @param faults the anomaly counts
  * @param anomalies the first twenty records of each kind of fault; {@code faults} counts them all
- * @param longestTimeWithoutAck the longest time between two acknowledgements of a record, whichever producer's, while the load
- *     was running: from its start to the first and from the last to its end included
- * @param longestTimeWithoutDelivery the longest time without a record of this partition for the group, measured in the same way
- * @param notReadToEnd why the group's reading of this partition is not complete; empty if it is
+ * @param longestTimeWithoutAck the longest gap between acknowledgements to any producer while the load was running, including the gaps
+ *     before the first and after the last
+ * @param longestTimeWithoutDelivery the longest time in which the group received no record from this partition, measured the same way
+ * @param notReadToEnd why the group did not read this partition to its end; empty if it did
  */
 public record PartitionReport(
         TopicPartition partition,
@@ -27,7 +27,7 @@ public record PartitionReport(
         Duration longestTimeWithoutDelivery,
         Optional<String> notReadToEnd) {
     /**
-     * Makes a report of a partition.
+     * Creates a report of a partition.
      *
      * @throws NullPointerException if a component is null
      */

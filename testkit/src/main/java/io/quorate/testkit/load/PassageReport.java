@@ -4,17 +4,16 @@ package io.quorate.testkit.load;
 import java.util.List;
 
 /**
- * What happened to the records that an application has copied to another topic, for example one of Kafka Streams.
+ * The result of verifying the workload records that an application, such as a Kafka Streams application, copied to another topic.
  *
- * @param acknowledged records of the workload that were acknowledged in the topic they were sent to
- * @param read records in the topic that they were copied to
- * @param foreign whole records of another workload among them
- * @param unverified acknowledged and not found while it is not known that the application and the reader came to the end
- * @param faults what was wrong; a record is lost if it was acknowledged and is not there, although the application has
- *     committed that it has read it, and reordered if it is behind a later one of its producer that came from the same
- *     partition and is in the same partition
- * @param anomalies the first of each kind
- * @param incompleteBecause why some zeros may only mean that nobody looked; empty if all was seen
+ * @param acknowledged the number of workload records acknowledged in the input topic
+ * @param read the number of records read from the output topic
+ * @param foreign how many of those are valid records of another workload
+ * @param unverified the number of acknowledged records that were not found, where the application or the reader may not have finished
+ * @param faults the anomaly counts. An acknowledged record is lost if it is missing from the output although the application committed its
+ *     offset. A record is reordered if it follows a later one with the same producer, input partition and output partition
+ * @param anomalies the first anomalies of each kind
+ * @param incompleteBecause why verification was incomplete, which makes zero counts inconclusive; empty if it was complete
  */
 public record PassageReport(
         long acknowledged,
@@ -31,16 +30,16 @@ public record PassageReport(
     }
 
     /**
-     * Returns whether all was seen and nothing was wrong with any record.
+     * Returns whether verification was complete and found no anomaly.
      *
-     * @return true if every acknowledged record went through exactly once, whole and in order
+     * @return true if every acknowledged record was copied exactly once, intact and in order
      */
     public boolean isClean() {
         return incompleteBecause.isEmpty() && faults.isNone() && acknowledged > 0;
     }
 
     /**
-     * Does nothing if the report is clean, and throws it as text otherwise.
+     * Throws an exception that contains the report's text, unless the report is clean.
      *
      * @throws WorkloadException if {@link #isClean()} is false
      */
@@ -51,7 +50,7 @@ public record PassageReport(
         }
     }
 
-    /** {@return the report for people} */
+    /** {@return the report as human-readable text} */
     public String describe() {
         StringBuilder text =
                 new StringBuilder("acknowledged / lost / duplicated / reordered in the output = %s / %s / %s / %s\n"

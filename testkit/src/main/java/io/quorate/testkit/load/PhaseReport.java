@@ -7,18 +7,17 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What happened between one mark and the next.
+ * The results of one phase of a workload, which lasts from one mark to the next.
  *
- * <p>Of a gap between two acknowledgements, only the part within the phase counts here: from the mark, if the last
- * acknowledgement was before it, and up to the next mark, if the next one was after it. {@link
- * WorkloadReport#longestTimeWithoutAck()} has gaps whole.
+ * <p>A gap between acknowledgements that crosses a mark is clipped to this phase. {@link WorkloadReport#longestTimeWithoutAck()} measures
+ * the full gaps.
  *
  * @param name the name given to {@link Workload#mark(String)}, or {@code "start"} for the time before the first mark
  * @param beganAfter how long after the start of the load it began
  * @param length how long it lasted
  * @param acknowledged records acknowledged in it
  * @param longestTimeWithoutAckByPartition the longest time without an acknowledgement within it, for each partition
- * @param longestTimeWithoutDeliveryByPartition the longest time within it without a record for the group, for each partition
+ * @param longestTimeWithoutDeliveryByPartition the longest time within it in which the group received no record, for each partition
  */
 public record PhaseReport(
         String name,
@@ -28,7 +27,7 @@ public record PhaseReport(
         Map<TopicPartition, Duration> longestTimeWithoutAckByPartition,
         Map<TopicPartition, Duration> longestTimeWithoutDeliveryByPartition) {
     /**
-     * Makes a report of a phase.
+     * Creates a report of a phase.
      *
      * @throws NullPointerException if a component is null
      */
@@ -42,7 +41,7 @@ public record PhaseReport(
         return longest(longestTimeWithoutAckByPartition);
     }
 
-    /** {@return the longest time within this phase that the group had no record of some partition} */
+    /** {@return the longest time within this phase that any partition delivered no record to the group} */
     public Duration longestTimeWithoutDelivery() {
         return longest(longestTimeWithoutDeliveryByPartition);
     }

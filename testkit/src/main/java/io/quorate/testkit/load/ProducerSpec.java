@@ -11,7 +11,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 /**
  * One producer of a {@link Workload}: its name, its settings, and how it uses transactions if it does.
  *
- * <p>A value: each method returns a changed copy.
+ * <p>Immutable: configuration methods return a modified copy.
  */
 public final class ProducerSpec {
     private static final Set<String> OURS =
@@ -31,7 +31,7 @@ public final class ProducerSpec {
     /**
      * Returns an idempotent producer with {@code acks=all}.
      *
-     * @param name what the report calls it; unique within the workload
+     * @param name the producer's name in the report; unique within the workload
      * @return the producer
      */
     public static ProducerSpec idempotent(String name) {
@@ -42,8 +42,8 @@ public final class ProducerSpec {
      * Returns a transactional producer: a transaction every 100 records or every second, whichever comes first, and every
      * tenth aborted on purpose.
      *
-     * @param transactionalId the {@code transactional.id}, which no other producer of the cluster may use, and what the report
-     *     calls the producer
+     * @param transactionalId the {@code transactional.id}, which no other producer of the cluster may use; also the producer's name in the
+     *     report
      * @return the producer
      */
     public static ProducerSpec transactional(String transactionalId) {
@@ -51,25 +51,22 @@ public final class ProducerSpec {
     }
 
     /**
-     * Returns a producer with settings of one's own, for example {@code acks=1}. It is transactional if they hold a
-     * {@code transactional.id}.
+     * Returns a producer with custom settings, for example {@code acks=1}. It is transactional if they include a {@code transactional.id}.
      *
-     * @param name what the report calls it; unique within the workload
-     * @param settings the settings, by the keys of Kafka's producer; what is not given has Kafka's default, except
-     *     {@code max.block.ms} (5 seconds) and {@code transaction.timeout.ms} (20 seconds), so that a workload can be stopped
-     *     while its cluster is down
+     * @param name the producer's name in the report; unique within the workload
+     * @param settings the producer configs; others keep Kafka's defaults, except {@code max.block.ms} (5 seconds) and
+     *     {@code transaction.timeout.ms} (20 seconds), so that a workload can be stopped while its cluster is down
      * @return the producer
-     * @throws IllegalArgumentException if the settings hold {@code acks=0}, under which nothing is ever acknowledged, or a
-     *     serializer
+     * @throws IllegalArgumentException if the settings include {@code acks=0}, under which nothing is ever acknowledged, or a serializer
      */
     public static ProducerSpec of(String name, Map<String, ?> settings) {
         return new ProducerSpec(name, Map.copyOf(settings), TransactionShape.DEFAULT);
     }
 
     /**
-     * Returns this producer with one more setting, or another value for it.
+     * Returns a copy with a producer config added or replaced.
      *
-     * @param key a key of Kafka's producer
+     * @param key the producer config key
      * @param value its value
      * @return the changed producer
      * @throws IllegalArgumentException as {@link #of(String, Map)}
@@ -81,10 +78,10 @@ public final class ProducerSpec {
     }
 
     /**
-     * Returns this producer with transactions of another size. It means nothing without a {@code transactional.id}.
+     * Returns a copy with different transaction limits. Has no effect without a {@code transactional.id}.
      *
-     * @param records the most records in one transaction; at least 1
-     * @param atMost the longest time that one stays open before it is ended; more than zero
+     * @param records the maximum number of records per transaction; at least 1
+     * @param atMost the maximum time that a transaction stays open; must be positive
      * @return the changed producer
      * @throws IllegalArgumentException if a value is out of its range
      */
@@ -93,9 +90,9 @@ public final class ProducerSpec {
     }
 
     /**
-     * Returns this producer aborting some of its transactions on purpose.
+     * Returns a copy that deliberately aborts some of its transactions.
      *
-     * @param transactions every how manieth transaction is aborted; 0 for none
+     * @param transactions n to abort every nth transaction, or 0 to abort none
      * @return the changed producer
      * @throws IllegalArgumentException if the value is negative
      */
@@ -106,7 +103,7 @@ public final class ProducerSpec {
     /**
      * Returns the name.
      *
-     * @return what the report calls this producer
+     * @return the producer's name in the report
      */
     public String name() {
         return name;

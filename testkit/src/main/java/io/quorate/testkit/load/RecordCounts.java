@@ -4,14 +4,14 @@ package io.quorate.testkit.load;
 /**
  * The records of a workload, counted by outcome.
  *
- * @param sent numbered and given to a producer
- * @param acknowledged acknowledged by the broker and, for a transaction, its commit too
- * @param aborted part of a transaction for which a commit was never asked
- * @param unacknowledged failed, never answered, or with their commit in doubt: they may be in the log or not
+ * @param sent records that were numbered and passed to a producer
+ * @param acknowledged records that the broker acknowledged; in a transaction, the commit must be acknowledged too
+ * @param aborted records in a transaction whose commit was never requested
+ * @param unacknowledged records whose send failed or got no response, or whose commit is in doubt; they may or may not be in the log
  * @param read offsets that the group has read, each counted once
  * @param redelivered offsets read again with the same content, as happens when the group rebalances
- * @param foreign whole records of another workload
- * @param unverified acknowledged and not read, in partitions that the group did not read to their end: perhaps lost
+ * @param foreign valid records of another workload
+ * @param unverified acknowledged but unread records in partitions that the group did not read to the end; they may be lost
  */
 public record RecordCounts(
         long sent,

@@ -24,13 +24,12 @@ public final class StreamsProperties {
     private StreamsProperties() {}
 
     /**
-     * Returns properties for exactly-once processing, with internal topics of several replicas.
+     * Returns properties for exactly-once processing, with replicated internal topics.
      *
-     * @param clientConfig what clients need to reach the cluster: {@code bootstrap.servers} and security settings
-     * @param applicationId the {@code application.id}, which is the name of its group too
-     * @param brokers how many brokers the cluster has: internal topics get as many replicas, at most 3, of which one may be
-     *     missing
-     * @param stateDirectory where the instance keeps its state; one of its own for each instance
+     * @param clientConfig the client connection configs: {@code bootstrap.servers} and any security settings
+     * @param applicationId the {@code application.id}, which is also its group id
+     * @param brokers the number of brokers. Internal topics get that many replicas, up to 3, and tolerate the loss of one if replicated
+     * @param stateDirectory the state directory, which must be unique to each instance
      * @return a new map, to which serdes and more can be added
      */
     public static Map<String, Object> exactlyOnce(

@@ -6,20 +6,20 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * What a {@link ThroughputProbe} measured.
+ * The result of a {@link ThroughputProbe} measurement.
  *
  * @param records how many records were acknowledged
- * @param bytes the size of their values in sum
- * @param duration how long they took, from the first send to the last answer
- * @param latency how long each took from its send to its answer
+ * @param bytes the total size of their values
+ * @param duration the time from the first send to the last acknowledgement
+ * @param latency the per-record latency from send to acknowledgement
  */
 public record Throughput(long records, long bytes, Duration duration, LatencyPercentiles latency) {
-    /** {@return the rate of records} */
+    /** {@return the throughput in records per second} */
     public double recordsPerSecond() {
         return duration.isZero() ? 0 : records / (duration.toNanos() / 1e9);
     }
 
-    /** {@return the rate of bytes} */
+    /** {@return the throughput in MiB per second} */
     public double mebibytesPerSecond() {
         return duration.isZero() ? 0 : bytes / (double) (1 << 20) / (duration.toNanos() / 1e9);
     }
@@ -36,9 +36,9 @@ public record Throughput(long records, long bytes, Duration duration, LatencyPer
     }
 
     /**
-     * Returns these figures beside earlier ones, in one line.
+     * Returns a one-line comparison with an earlier measurement.
      *
-     * @param before the earlier ones
+     * @param before the earlier measurement
      * @return the rate and the 99th percentile, before and after, and the changes in percent
      */
     public String comparedWith(Throughput before) {

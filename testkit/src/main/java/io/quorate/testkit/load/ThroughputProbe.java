@@ -21,8 +21,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures what one producer can write to a topic, as {@code kafka-producer-perf-test} does: a number of records of one size
- * and of random bytes, as fast as the producer takes them, and for each the time from the call of send to its answer.
+ * Measures the throughput of one producer, like {@code kafka-producer-perf-test}. It sends a fixed number of equally sized records of
+ * random bytes as fast as possible, and measures the latency of each from send to acknowledgement.
  *
  * <pre>{@code
  * ThroughputProbe probe = ThroughputProbe.builder(cluster.clientConfig(), "orders").records(100_000).build();
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * System.out.println(probe.measure().comparedWith(before));
  * }</pre>
  *
- * <p>The records stay in the topic: probe one that is made for it. The figures are the machine's too: compare those of one
- * machine, and measure more than once.
+ * <p>The records remain in the topic, so use a dedicated one. Results depend on the machine: compare only those from the same machine, and
+ * measure more than once.
  *
  * <p>Thread-safe: each measurement has a producer of its own.
  */
@@ -53,9 +53,9 @@ public final class ThroughputProbe {
     }
 
     /**
-     * Begins to describe a probe.
+     * Returns a builder for a probe.
      *
-     * @param clientConfig what a client needs to reach the cluster, by Kafka's keys
+     * @param clientConfig the Kafka client configs needed to connect to the cluster
      * @param topic the topic to write to; it must exist
      * @return a builder
      */
@@ -64,11 +64,11 @@ public final class ThroughputProbe {
     }
 
     /**
-     * Writes the records and waits until all of them are answered. A tenth as many are written first and not measured, for the
-     * client and the brokers to be warm.
+     * Sends the records and waits until all are acknowledged. A tenth as many are sent first, unmeasured, to warm up the client and the
+     * brokers.
      *
-     * @return what was measured
-     * @throws WorkloadException if a record is not acknowledged: a ceiling that some records did not reach is none
+     * @return the measurement
+     * @throws WorkloadException if a record is not acknowledged, which invalidates the measurement
      */
     public Throughput measure() {
         byte[] payload = new byte[recordBytes];
@@ -119,7 +119,7 @@ public final class ThroughputProbe {
         }
     }
 
-    /** Describes a {@link ThroughputProbe}. Not thread-safe. */
+    /** Builds a {@link ThroughputProbe}. Not thread-safe. */
     public static final class Builder {
         private final Map<String, Object> config = new LinkedHashMap<>();
         private final String topic;
@@ -161,7 +161,7 @@ public final class ThroughputProbe {
         /**
          * Sets one setting of the producer, for example {@code acks} or {@code linger.ms}.
          *
-         * @param key a key of Kafka's producer
+         * @param key the producer config key
          * @param value its value
          * @return this builder. If not set, Kafka's defaults
          */

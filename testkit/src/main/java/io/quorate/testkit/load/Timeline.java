@@ -9,10 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What happened when in a workload: for each partition the acknowledgements and deliveries over time, the gaps in them, and the
- * marks that the test set.
+ * The timeline of a workload: each partition's acknowledgements and deliveries over time, their gaps, and the test's phase marks.
  *
- * <p>A value.
+ * <p>Immutable.
  */
 public final class Timeline {
     private final Chart chart;
@@ -37,17 +36,17 @@ public final class Timeline {
     }
 
     /**
-     * Returns the timeline as text: a line of blocks for each partition, as high as its acknowledgements in that time, a point
-     * where there was none, and a letter above for each mark.
+     * Returns the timeline as text. Each partition has a row of bars whose height shows the acknowledgements per interval, with a dot where
+     * there were none. A letter above the rows indicates each mark.
      *
-     * @return some lines of at most some 130 characters
+     * @return multi-line text, at most about 130 characters wide
      */
     public String describe() {
         return TimelineText.of(chart);
     }
 
     /**
-     * Returns the timeline as a picture, which needs no other file and follows the reader's choice of a light or a dark page.
+     * Returns the timeline as a self-contained image that follows the viewer's light or dark color scheme.
      *
      * @return an SVG document
      */

@@ -27,17 +27,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Producers and consumers that keep account of every record, and tell whether an acknowledged one was lost.
+ * Producers and consumers that track every record to detect whether an acknowledged record was lost.
  *
- * <p>Several producers write numbered, checksummed records to every partition of the topics in turn; a consumer group reads
- * them. {@link #stop(Duration)} compares the two and says what the cluster lost, duplicated, reordered or damaged. Producers
- * and members outlive anything that happens to the cluster: a client that cannot continue is replaced, and that is told among the
- * failures.
+ * <p>Several producers write numbered, checksummed records round-robin to all partitions of the topics, and a consumer group reads them.
+ * {@link #stop(Duration)} compares the two and reports lost, duplicated, reordered and corrupt records. The workload survives any cluster
+ * fault: a client that cannot continue is replaced, and the report lists this as a failure.
  *
- * <p>While it runs the topics and the group are the workload's own: what others write to them is counted as corrupt, or as
- * foreign if it is another workload's, and a group that is reset has regressed. What is in the topics before the start is not
- * looked at. Partitions that are added later are not written to and not judged, and the report names them. Every record has a key of its own, so topics may be compacted.
- * Retention that reaches unread records looks like a loss, because it is one.
+ * <p>The workload needs exclusive use of its topics and group. Records from other writers count as corrupt, or as foreign if they come from
+ * another workload, and an offset reset counts as a commit regression. Records written before the start are ignored. Partitions added later
+ * are listed in the report, but neither written nor verified. Every record has a unique key, so topics may be compacted. Records that
+ * retention deletes before they are read count as lost.
  *
  * <pre>{@code
  * try (Workload workload = Workload.builder(Map.of("bootstrap.servers", servers))
@@ -76,10 +75,9 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Begins to describe a workload.
+     * Returns a builder for a workload.
      *
-     * @param clientConfig what all its clients need to reach the cluster: {@code bootstrap.servers} and security settings, by
-     *     Kafka's keys
+     * @param clientConfig the client connection configs: {@code bootstrap.servers} and any security settings
      * @return a builder
      * @throws IllegalArgumentException if there is no {@code bootstrap.servers}
      */
@@ -226,7 +224,7 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    /** {@return how the load is doing} */
+    /** {@return the current progress of the workload} */
     public WorkloadSnapshot snapshot() {
         long now = context.time().nanos();
         LoadHistory history = context.history();
@@ -254,10 +252,10 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Stops the producers, lets the group read to the end, and judges. Blocks until then.
+     * Stops the producers, lets the group read to the end, and verifies the records. Blocks until done.
      *
-     * @param drain how long the producers may take to finish what they have sent and, after that, how long the group may take
-     *     to read to the end of every partition. What is not read by then is {@link WorkloadReport#unverified() unverified}
+     * @param drain how long the producers may take to complete their pending sends and, after that, how long the group may take to read to
+     *     the end of every partition. Records not read by then are {@link WorkloadReport#unverified() unverified}
      * @return the report
      * @throws IllegalStateException if the workload was stopped or closed before
      * @throws WorkloadException if the thread is interrupted while it waits; the threads are told to end
@@ -299,16 +297,15 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Judges the records of a workload that was stopped in the topic to which an application copies them, whole and each
-     * once, into whichever partition: of Kafka Streams with {@link StreamsProperties}, or any other with a consumer group.
-     * The application must be running, or have finished. It must keep the bytes of each value; for any other application, use
-     * {@code DeliveryCheck}.
+     * Verifies that an application copied each record of this stopped workload, intact and exactly once, to any partition of another topic.
+     * It can be a Kafka Streams application with {@link StreamsProperties}, or any other that uses a consumer group, and must be running or
+     * have finished. It must preserve the bytes of each value; otherwise use {@code DeliveryCheck}.
      *
-     * @param applicationId its group, whose committed offsets tell how far it is
-     * @param topic where it copies the records to, read from its beginning by a reader of committed records
-     * @param atMost how long the application and the reader may take to come to the end
+     * @param applicationId the application's group id, whose committed offsets indicate its progress
+     * @param topic the output topic, which is read from the beginning with {@code read_committed}
+     * @param atMost how long the application and the reader may take to finish
      * @return the report
-     * @throws IllegalStateException if the workload was not stopped before, as it must be for all outcomes to be known
+     * @throws IllegalStateException if the workload is still running, so that not all outcomes are known
      * @throws WorkloadException if the topic cannot be read, or the thread is interrupted
      */
     public synchronized PassageReport judgePassage(String applicationId, String topic, Duration atMost) {
@@ -326,7 +323,7 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    /** Ends all threads without a verdict. Does nothing after {@link #stop(Duration)}. */
+    /** Stops all threads without verifying the records. Does nothing after {@link #stop(Duration)}. */
     @Override
     public synchronized void close() {
         if (ended) {

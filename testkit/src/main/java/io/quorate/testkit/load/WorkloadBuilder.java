@@ -84,7 +84,7 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets the consumer group. Its committed offsets for the topics are set to their ends, so it must have no other members.
+     * Sets the consumer group. Its committed offsets for the topics are set to the end offsets, so it must have no other members.
      *
      * @param id the {@code group.id}
      * @param size how many members; at least 1
@@ -102,10 +102,10 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets one setting of the group's members, for example {@code group.protocol}. With {@code
-     * isolation.level=read_uncommitted} records of aborted transactions are expected and not judged.
+     * Sets one setting of the group's members, for example {@code group.protocol}. With {@code isolation.level=read_uncommitted} records of
+     * aborted transactions are expected and not reported as anomalies.
      *
-     * @param key a key of Kafka's consumer
+     * @param key the consumer config key
      * @param value its value
      * @return this builder. If not set, Kafka's defaults, except {@code isolation.level=read_committed}
      * @throws IllegalArgumentException if the workload depends on its own value for this key
@@ -121,9 +121,9 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets the rate of each producer. One that was held up catches up, and its records count as sent when they were due.
+     * Sets the rate of each producer. A delayed producer catches up, and its records count as sent at their scheduled time.
      *
-     * @param records records per second and producer, from 1 to 1,000,000
+     * @param records records per second per producer, from 1 to 1,000,000
      * @return this builder. If not set, 200
      * @throws IllegalArgumentException if the value is out of its range
      * @throws IllegalStateException if a rate was set before
@@ -139,7 +139,7 @@ public final class WorkloadBuilder {
     /**
      * Lets each producer send as fast as it can.
      *
-     * @return this builder. If not set, 200 records per second and producer
+     * @return this builder. If not set, 200 records per second per producer
      * @throws IllegalStateException if a rate was set before
      */
     public WorkloadBuilder flatOut() {
@@ -158,7 +158,7 @@ public final class WorkloadBuilder {
     /**
      * Sets the size of each record's value.
      *
-     * @param bytes from 36, which the header takes, to 16 MiB
+     * @param bytes from 36, the size of the header, to 16 MiB
      * @return this builder. If not set, 100
      * @throws IllegalArgumentException if the value is out of its range
      */
@@ -172,10 +172,10 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Bounds the number of records of all producers, and so the memory: about 17 bytes each, twice that while it grows. A load
-     * that meets the bound stops sending, and its report is not complete.
+     * Limits the total number of records, and thus memory use: about 17 bytes per record, or twice that while the history grows. A workload
+     * that reaches the limit stops sending, and its report is incomplete.
      *
-     * @param records the most records; at least 1
+     * @param records the maximum number of records; at least 1
      * @return this builder. If not set, 4,000,000
      * @throws IllegalArgumentException if the value is out of its range
      */
@@ -191,9 +191,9 @@ public final class WorkloadBuilder {
     /**
      * Sets how long the start may take.
      *
-     * @param timeout the longest time
+     * @param timeout the maximum time to wait
      * @return this builder. If not set, one minute
-     * @throws IllegalArgumentException if it is not more than zero
+     * @throws IllegalArgumentException if the timeout is not positive
      */
     public WorkloadBuilder startTimeout(Duration timeout) {
         if (timeout.isZero() || timeout.isNegative()) {
@@ -210,13 +210,13 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Starts the workload: commits the topics' ends as the group's start, starts the threads, and waits until every producer
-     * has a record acknowledged and every partition one acknowledged and one read.
+     * Starts the workload. It commits the topics' end offsets for the group, starts the threads, and waits until every producer has had a
+     * record acknowledged and every partition has had a record acknowledged and consumed.
      *
      * @return the running workload
      * @throws IllegalStateException if there is no topic or no producer
-     * @throws WorkloadException if it has not come so far within the start timeout; everything is ended then
-     * @throws org.apache.kafka.common.config.ConfigException if a setting is none that Kafka's clients take
+     * @throws WorkloadException if that does not happen within the start timeout; the workload is then shut down
+     * @throws org.apache.kafka.common.config.ConfigException if the Kafka clients reject a setting
      */
     public Workload start() {
         return Workload.start(spec());

@@ -23,8 +23,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Internal, public only for another package of Quorate: what happened to each record of a {@link Workload}. It can be
- * saved, and judged at another time or by a later judge.
+ * Internal, public only for another package of Quorate: the history of each record of a {@link Workload}. It can be saved, and verified
+ * later or by a newer release.
  *
  * <pre>{@code
  * report.history().save(Path.of("target/failover.history"));
@@ -33,8 +33,8 @@ import java.util.zip.GZIPOutputStream;
  * Files.writeString(Path.of("failover.svg"), again.timeline().svg());
  * }</pre>
  *
- * <p>The file is gzip, some bytes for each record. It holds names of topics, partitions, producers and groups' failures, and no
- * settings of clients.
+ * <p>The file is gzip-compressed and takes a few bytes per record. It contains the names of topics, partitions and producers, and client
+ * failures, but no client settings.
  */
 public final class WorkloadHistory {
     private static final int MAGIC = 0x5152_5448;
@@ -68,7 +68,7 @@ public final class WorkloadHistory {
     }
 
     /**
-     * Judges these facts. The same facts always give the same report.
+     * Verifies this history. The same history always produces the same report.
      *
      * @return the report
      */
@@ -77,9 +77,9 @@ public final class WorkloadHistory {
     }
 
     /**
-     * Saves these facts.
+     * Saves this history to a file.
      *
-     * @param file where; a file that is there is replaced
+     * @param file the file to write; an existing file is replaced
      * @throws WorkloadException if it cannot be written
      */
     public void save(Path file) {
@@ -94,11 +94,11 @@ public final class WorkloadHistory {
     }
 
     /**
-     * Reads facts that were saved.
+     * Loads a saved history.
      *
      * @param file the file
      * @return the history
-     * @throws WorkloadException if the file cannot be read, is damaged, or is no such history
+     * @throws WorkloadException if the file cannot be read, is damaged, or is not a workload history
      */
     public static WorkloadHistory load(Path file) {
         try (DataInputStream in = new DataInputStream(

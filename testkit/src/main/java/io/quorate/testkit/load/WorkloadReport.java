@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a {@link Workload} found: which acknowledged records were lost, duplicated, reordered or damaged, and how the cluster
- * served its clients meanwhile. The meaning of each count is said in {@link RecordCounts} and {@link RecordFaults}.
+ * The result of a {@link Workload}: which acknowledged records were lost, duplicated, reordered or corrupted, and the availability and
+ * latency that clients saw. {@link RecordCounts} and {@link RecordFaults} define each count.
  *
- * <p>A value. A report that is not {@link #isComplete() complete} has not seen everything, and then none of its zeros is a
- * verdict: {@link #isClean()} and {@link #lostNothing()} are false.
+ * <p>Immutable. If a report is not {@link #isComplete() complete}, its zero counts are inconclusive, and {@link #isClean()} and
+ * {@link #lostNothing()} return false.
  */
 public final class WorkloadReport {
     private final Duration duration;
@@ -49,10 +49,10 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns whether everything that was acknowledged could be checked: every producer had records acknowledged, no thread of
-     * the workload ended early, the bound on the number of records was not met, and the group read every partition to its end.
+     * Returns whether everything that was acknowledged could be checked: every producer had records acknowledged, no thread of the workload
+     * ended early, the record limit was not reached, and the group read every partition to its end.
      *
-     * @return false if a zero in this report may only mean that nobody looked
+     * @return false if verification was incomplete, which makes zero counts inconclusive
      */
     public boolean isComplete() {
         return incomplete.isEmpty();
@@ -68,7 +68,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns whether the report is complete and no acknowledged record was lost. It says nothing of the other faults.
+     * Returns whether the report is complete and no acknowledged record was lost. Other anomalies are not considered.
      *
      * @return true if every acknowledged record was found in the log
      */
@@ -86,7 +86,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Does nothing if the report is clean, and throws it as text otherwise.
+     * Throws an exception that contains the report's text, unless the report is clean.
      *
      * @throws WorkloadException if {@link #isClean()} is false
      */
@@ -96,18 +96,18 @@ public final class WorkloadReport {
         }
     }
 
-    /** {@return how many records went which way, over all partitions} */
+    /** {@return the record counts by outcome, over all partitions} */
     public RecordCounts counts() {
         return counts;
     }
 
-    /** {@return how many records something was wrong with, over all partitions} */
+    /** {@return the anomaly counts, over all partitions} */
     public RecordFaults faults() {
         return faults;
     }
 
     /**
-     * Returns the acknowledged records.
+     * Returns the number of acknowledged records.
      *
      * @return as {@link RecordCounts#acknowledged()}
      */
@@ -116,7 +116,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the records without a known outcome.
+     * Returns the number of records without a known outcome.
      *
      * @return as {@link RecordCounts#unacknowledged()}
      */
@@ -125,7 +125,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the acknowledged records that could not be looked for.
+     * Returns the number of acknowledged records that could not be verified.
      *
      * @return as {@link RecordCounts#unverified()}
      */
@@ -134,7 +134,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the lost records.
+     * Returns the number of lost records.
      *
      * @return as {@link RecordFaults#lost()}
      */
@@ -143,7 +143,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the duplicates.
+     * Returns the number of duplicates.
      *
      * @return as {@link RecordFaults#duplicated()}
      */
@@ -152,7 +152,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the reordered records.
+     * Returns the number of reordered records.
      *
      * @return as {@link RecordFaults#reordered()}
      */
@@ -161,7 +161,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the corrupt records.
+     * Returns the number of corrupt records.
      *
      * @return as {@link RecordFaults#corrupt()}
      */
@@ -170,7 +170,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the records of aborted transactions that were shown to a reader of committed records.
+     * Returns the number of records of aborted transactions that a {@code read_committed} consumer received.
      *
      * @return as {@link RecordFaults#abortedRead()}
      */
@@ -179,7 +179,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns how often committed offsets of the group went back.
+     * Returns how often committed offsets of the group moved backwards.
      *
      * @return as {@link RecordFaults#commitRegressions()}
      */
@@ -187,14 +187,14 @@ public final class WorkloadReport {
         return faults.commitRegressions();
     }
 
-    /** {@return the figures of each partition; by partition, in the order of topics and numbers} */
+    /** {@return the report of each partition, ordered by topic and partition number} */
     public List<PartitionReport> partitions() {
         return List.copyOf(partitions.values());
     }
 
     /**
-     * Returns the partitions that were added to the topics after the start. Nothing was written to them, so nothing of the
-     * workload can be lost there; what others wrote was not judged.
+     * Returns the partitions that were added to the topics after the start. The workload did not write to them, so none of its records can
+     * be lost there. Records from other writers were not verified.
      *
      * @return the partitions, none if the topics did not grow
      */
@@ -231,7 +231,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the longest time that the group had no record of some partition while the load was running.
+     * Returns the longest time that any partition delivered no record to the group while the load was running.
      *
      * @return the longest of {@link PartitionReport#longestTimeWithoutDelivery()}
      */
@@ -242,12 +242,12 @@ public final class WorkloadReport {
                 .orElse(Duration.ZERO);
     }
 
-    /** {@return the facts that this report was judged from, which can be saved and judged again} */
+    /** {@return the history that this report is based on, which can be saved and verified again} */
     public WorkloadHistory history() {
         return history;
     }
 
-    /** {@return what happened when, for a text or a picture} */
+    /** {@return the timeline of the workload, which can be rendered as text or SVG} */
     public Timeline timeline() {
         return new Timeline(this, history.service().activity());
     }
@@ -255,7 +255,7 @@ public final class WorkloadReport {
     /**
      * Returns the phases, the first of which is called {@code "start"}.
      *
-     * @return in the order of time
+     * @return the phases in chronological order
      */
     public List<PhaseReport> phases() {
         return phases;
@@ -292,8 +292,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns how long acknowledgements took: from when a record was due to its acknowledgement or, in a transaction, the
-     * commit's. Records that an outage delayed count in full.
+     * Returns the latency from a record's scheduled send time to its acknowledgement or, in a transaction, to that of the commit. Delays
+     * caused by an outage count in full.
      *
      * @return the percentiles
      */
@@ -302,8 +302,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns how long records took to their reader: from when they were due to the end of the poll that returned them,
-     * redeliveries included.
+     * Returns the latency from a record's scheduled send time to the end of the poll that returned it, including redeliveries.
      *
      * @return the percentiles
      */
@@ -312,7 +311,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns what producers and members were answered with instead of success. Facts, not verdicts.
+     * Returns the errors that producers and consumers received. They are informational and do not fail the workload.
      *
      * @return one entry for each client, operation and class of error
      */
@@ -321,7 +320,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the line that sums it up.
+     * Returns a one-line summary.
      *
      * @return {@code acknowledged / lost / duplicated / reordered = n / 0 / 0 / 0}
      */
@@ -331,7 +330,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the report for people.
+     * Returns the report as human-readable text.
      *
      * @return several lines, the {@link #summary()} first
      */

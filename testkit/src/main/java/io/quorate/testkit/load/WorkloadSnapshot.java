@@ -9,12 +9,12 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How a running workload is doing. The figures are taken one after the other while records flow.
+ * The progress of a running workload. The values are not sampled atomically.
  *
  * @param running how long the load has been running
  * @param acknowledged records acknowledged so far
  * @param read offsets that the group has read so far
- * @param lag records that the group has still to read, as its members last heard from the brokers
+ * @param lag the group's lag in records, as last reported to its members by the brokers
  * @param failures calls of producers and members that have failed so far
  * @param sinceLastAck for each partition the time since its last acknowledgement; zero once the load has stopped
  */
@@ -26,7 +26,7 @@ public record WorkloadSnapshot(
         long failures,
         Map<TopicPartition, Duration> sinceLastAck) {
     /**
-     * Makes a snapshot.
+     * Creates a snapshot.
      *
      * @throws NullPointerException if a component is null
      */

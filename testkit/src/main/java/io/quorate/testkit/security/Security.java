@@ -31,7 +31,7 @@ public final class Security {
     }
 
     /**
-     * Encrypts with TLS; clients know the cluster by its certificate authority, and the cluster lets everybody in.
+     * Encrypts with TLS. Clients trust the cluster's certificate authority, and are not authenticated.
      *
      * @return protocol {@code SSL}
      */
@@ -40,7 +40,7 @@ public final class Security {
     }
 
     /**
-     * Encrypts with TLS, and lets clients in that have a certificate of the cluster's authority.
+     * Encrypts with TLS, and authenticates clients by a certificate from the cluster's certificate authority.
      *
      * @return protocol {@code SSL} with {@code ssl.client.auth=required}
      */
@@ -49,7 +49,7 @@ public final class Security {
     }
 
     /**
-     * Lets users in that are kept in the cluster's metadata, by SASL/SCRAM. Needs Kafka 3.5.0 or later (KIP-900).
+     * Authenticates with SASL/SCRAM, using credentials stored in the cluster metadata. Needs Kafka 3.5.0 or later (KIP-900).
      *
      * @return protocol {@code SASL_PLAINTEXT}, mechanism {@code SCRAM-SHA-256}
      */
@@ -58,7 +58,7 @@ public final class Security {
     }
 
     /**
-     * Lets users in that the brokers have in a file, by SASL/PLAIN.
+     * Authenticates with SASL/PLAIN, using credentials stored in a file on the brokers.
      *
      * @return protocol {@code SASL_PLAINTEXT}, mechanism {@code PLAIN}
      */
@@ -67,7 +67,7 @@ public final class Security {
     }
 
     /**
-     * Returns the same, encrypted with TLS.
+     * Returns a copy with TLS encryption enabled.
      *
      * @return protocol {@code SSL} or {@code SASL_SSL}
      */
@@ -76,10 +76,10 @@ public final class Security {
     }
 
     /**
-     * Returns the same with Kafka's standard authoriser: what no ACL allows is denied to all but the super user, as which
-     * the cluster's own clients come.
+     * Returns a copy with Kafka's standard authorizer enabled. Operations that no ACL allows are denied to everyone except the super user.
+     * The cluster's own clients connect as the super user.
      *
-     * @return the same, with {@code authorizer.class.name}
+     * @return a copy that sets {@code authorizer.class.name}
      * @throws IllegalStateException if clients are not authenticated, so that ACLs could not tell them apart
      */
     public Security withAuthorizer() {
@@ -92,16 +92,16 @@ public final class Security {
     }
 
     /**
-     * Tells whether clients have an identity.
+     * Returns whether clients are authenticated.
      *
-     * @return whether principals can be told apart
+     * @return whether principals can be distinguished
      */
     public boolean authenticatesClients() {
         return authentication != Authentication.NONE;
     }
 
     /**
-     * Tells whether clients show a certificate.
+     * Returns whether clients present a certificate.
      *
      * @return whether this is mutual TLS
      */
@@ -110,7 +110,7 @@ public final class Security {
     }
 
     /**
-     * Tells whether connections are encrypted.
+     * Returns whether connections are encrypted.
      *
      * @return whether TLS is used
      */
@@ -119,18 +119,18 @@ public final class Security {
     }
 
     /**
-     * Tells whether ACLs count.
+     * Returns whether ACLs are enforced.
      *
-     * @return whether the standard authoriser is used
+     * @return whether the standard authorizer is used
      */
     public boolean usesAuthorizer() {
         return authorizer;
     }
 
     /**
-     * Returns how users prove who they are.
+     * Returns the SASL mechanism.
      *
-     * @return {@code sasl.mechanism}, or nothing without SASL
+     * @return {@code sasl.mechanism}, or empty without SASL
      */
     public Optional<String> saslMechanism() {
         return switch (authentication) {
@@ -141,7 +141,7 @@ public final class Security {
     }
 
     /**
-     * Returns what clients speak.
+     * Returns the security protocol that clients use.
      *
      * @return {@code security.protocol}
      */

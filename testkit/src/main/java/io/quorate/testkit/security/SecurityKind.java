@@ -3,9 +3,9 @@ package io.quorate.testkit.security;
 
 import java.util.Optional;
 
-/** The usual kinds of {@link Security}, for where a constant is needed. Later releases may add constants. */
+/** Common {@link Security} configurations, for use where a constant is required. Later releases may add constants. */
 public enum SecurityKind {
-    /** Plaintext; everybody is let in. */
+    /** Plaintext, without authentication. */
     NONE,
     /** {@link Security#tls()}. */
     TLS,
@@ -21,9 +21,9 @@ public enum SecurityKind {
     SASL_PLAIN_OVER_TLS;
 
     /**
-     * Returns what it stands for.
+     * Returns the corresponding security configuration.
      *
-     * @return the security, or empty for none
+     * @return the configuration, or empty for {@code NONE}
      */
     public Optional<Security> security() {
         return switch (this) {

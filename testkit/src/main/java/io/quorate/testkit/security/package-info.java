@@ -1,4 +1,4 @@
-/** How the clients of a test cluster are encrypted, authenticated and authorised. */
+/** Encryption, authentication and authorization for test clusters. */
 @NullMarked
 package io.quorate.testkit.security;
 

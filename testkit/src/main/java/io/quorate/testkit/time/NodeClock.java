@@ -2,8 +2,8 @@
 package io.quorate.testkit.time;
 
 /**
- * Internal, public because the process of a node loads it: the clock that Kafka reads when it is shifted. It stands on
- * the class path of any Kafka release, so it uses nothing but the JDK. Not for callers in a test.
+ * Internal, public because the process of a node loads it: the clock that Kafka reads when it is shifted. It runs on the class path of any
+ * Kafka release, so it uses nothing but the JDK. Tests should not call it.
  */
 public final class NodeClock {
     private static volatile long offsetMillis;
@@ -11,7 +11,7 @@ public final class NodeClock {
     private NodeClock() {}
 
     /**
-     * Returns the shifted time of day.
+     * Returns the shifted wall-clock time.
      *
      * @return as {@link System#currentTimeMillis} does
      */
@@ -22,7 +22,7 @@ public final class NodeClock {
     /**
      * Shifts the clock.
      *
-     * @param millis how far from the time of day
+     * @param millis the offset from the system clock, in milliseconds
      */
     public static void shift(long millis) {
         offsetMillis = millis;

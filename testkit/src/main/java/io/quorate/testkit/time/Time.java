@@ -11,23 +11,23 @@ import java.time.Instant;
  */
 public interface Time {
     /**
-     * Returns the time of day.
+     * Returns the wall-clock time.
      *
-     * @return now, by the wall clock
+     * @return the current instant
      */
     Instant now();
 
     /**
-     * Returns a reading of a clock that never goes back; only differences mean anything.
+     * Returns a reading of a monotonic clock; only differences between readings are meaningful.
      *
      * @return nanoseconds since an arbitrary moment
      */
     long nanos();
 
     /**
-     * Waits.
+     * Blocks the calling thread.
      *
-     * @param duration how long; zero or less returns at once
+     * @param duration the time to sleep; returns immediately if zero or negative
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     void sleep(Duration duration) throws InterruptedException;

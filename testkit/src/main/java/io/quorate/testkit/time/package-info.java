@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The clock of the testkit: the only place that reads the time or waits, so that everything above it can be tested without
- * either.
- */
+/** The testkit's clock. All time reads and sleeps go through it, so that the code that uses it can be tested without real time. */
 @NullMarked
 package io.quorate.testkit.time;
 
