@@ -233,7 +233,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min.
+         * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min. Time in which the cluster
+         * cannot be read is counted separately; if it reaches this limit, the run ends as {@code BLOCKED} without a revert.
          *
          * @param value a positive duration
          * @return this builder

@@ -4,6 +4,7 @@ package io.quorate.reassignment.internal.run;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.progress.PartitionProgress;
 import io.quorate.reassignment.throttle.DataRate;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class CatchUpAdvice {
                         .thenComparing(copy -> copy.partition().toString()));
         return Optional.of(
                 longest.partition() + Text.more(behind.size() - 1, " ") + " cannot keep up with producers (for about "
-                        + Math.max(1, longest.sinceGrowth().toMinutes()) + " min): " + advice);
+                        + Text.elapsed(Duration.ofMinutes(
+                                Math.max(1, longest.sinceGrowth().toMinutes()))) + "): " + advice);
     }
 }
