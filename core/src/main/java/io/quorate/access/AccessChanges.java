@@ -117,7 +117,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
         }
         List<String> lines =
                 new ArrayList<>(Repeats.same(steps, AccessChanges::resource, step -> "will " + text(step)));
-        lines.addAll(Repeats.similar(leftOut, left -> left.drift().subject(), LeftOut::text));
+        lines.addAll(Repeats.same(leftOut, AccessChanges::name, LeftOut::text));
         return String.join("\n", lines);
     }
 
@@ -129,6 +129,14 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
                         ? remove.acl().pattern().name()
                         : "";
         return name.equals("*") ? "" : name;
+    }
+
+    private static String name(LeftOut left) {
+        return left.drift().steps().stream()
+                .filter(step -> !(step instanceof AccessStep.ChangeLimit))
+                .findFirst()
+                .map(AccessChanges::resource)
+                .orElse(left.drift().subject());
     }
 
     String text(AccessStep step) {

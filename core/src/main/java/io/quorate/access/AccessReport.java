@@ -58,7 +58,7 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
         int violations = violations().size();
         return DriftText.counts(violations, drifts.size() - violations) + " in the ACLs, quotas and users of cluster "
                 + state.clusterId()
-                + Repeats.underNames(Repeats.similarWithNames(
+                + Repeats.underNames(Repeats.sameWithNames(
                         ordered,
                         AccessDrift::subject,
                         drift -> drift.isViolation()

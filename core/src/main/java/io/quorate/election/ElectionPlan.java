@@ -99,14 +99,7 @@ public final class ElectionPlan implements Plan {
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.addAll(Repeats.similar(problems, Gap::subject, gap -> "Refused: " + gap.subject() + ": " + gap.cause()));
-        lines.addAll(Repeats.byKind(
-                choices,
-                choice -> List.of(
-                        choice.leader(),
-                        choice.startFirst(),
-                        Repeats.shape(choice.partition().toString(), text(choice))),
-                Choice::partition,
-                choice -> text(choice) + commits(choice)));
+        lines.addAll(Repeats.same(choices, Choice::partition, choice -> text(choice) + commits(choice)));
         lines.addAll(Repeats.similar(leftOut, Gap::subject, gap -> "Skipped: " + gap.subject() + ": " + gap.cause()));
         lines.addAll(Repeats.similar(basis.commits().gaps(), Gap::subject, gap -> "Could not read " + gap.describe()));
         if (!basis.notNeeded().isEmpty()) {
@@ -233,6 +226,6 @@ public final class ElectionPlan implements Plan {
                 lines.add("\n  Group " + group + " has committed offset " + offsets.get(choice.partition()) + ".");
             }
         });
-        return String.join("", Repeats.similar(lines));
+        return String.join("", Repeats.same(lines));
     }
 }

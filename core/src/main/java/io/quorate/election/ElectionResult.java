@@ -101,7 +101,7 @@ public final class ElectionResult implements OperationResult {
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.add("Leaders elected: " + elected.size() + "; no election needed: " + notNeeded.size() + ".");
-        failures.forEach(gap -> lines.add("Failed: " + gap.subject() + ": " + gap.cause()));
+        lines.addAll(Repeats.similar(failures, Gap::subject, gap -> "Failed: " + gap.subject() + ": " + gap.cause()));
         String blocked =
                 InternalTopics.consumerImpact(elected.keySet()) + InternalTopics.producerImpact(elected.keySet());
         if (type == ElectionType.UNCLEAN && !blocked.isEmpty()) {
@@ -119,7 +119,7 @@ public final class ElectionResult implements OperationResult {
                         "The list of offsets committed beyond the new log end may be incomplete. Could not read "
                                 + gap.describe()));
         return Reasons.from(
-                String.join("\n", Repeats.similar(lines)), failures.stream().map(Gap::cause));
+                String.join("\n", Repeats.same(lines)), failures.stream().map(Gap::cause));
     }
 
     /** {@return the result as JSON, with {@code elected}, {@code notNeeded}, {@code failures} and {@code commitsBeyondEnd}} */

@@ -51,12 +51,13 @@ public record ResetPlan(
         StringBuilder text = new StringBuilder("group " + request.groupId() + "\n");
         Repeats.similar(problems, ResetProblem::subject, problem -> "  refused: " + problem.describe() + "\n")
                 .forEach(text::append);
-        Repeats.byKind(
+        Repeats.perVictim(
                         changes,
                         one -> List.of(one.skipped() > 0, one.readAgain() > 0, one.logEnd() < 0),
-                        OffsetChange::partition,
-                        one -> "  " + one.describe() + "\n")
-                .forEach(text::append);
+                        one -> one.partition().topic(),
+                        one -> one.skipped() + one.readAgain(),
+                        OffsetChange::describe)
+                .forEach(line -> text.append("  ").append(line).append('\n'));
         notes.forEach(note -> text.append("  note: ").append(note).append('\n'));
         long skipped = changes.stream().mapToLong(OffsetChange::skipped).sum();
         long again = changes.stream().mapToLong(OffsetChange::readAgain).sum();

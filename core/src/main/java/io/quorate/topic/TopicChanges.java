@@ -75,7 +75,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
             return "Nothing to change.";
         }
         List<String> lines = new ArrayList<>(Repeats.same(steps, TopicStep::topic, step -> "will " + text(step)));
-        lines.addAll(Repeats.similar(leftOut, left -> left.drift().topic(), LeftOut::text));
+        lines.addAll(Repeats.same(leftOut, left -> left.drift().topic(), LeftOut::text));
         return String.join("\n", lines);
     }
 

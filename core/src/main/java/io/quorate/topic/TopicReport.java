@@ -161,7 +161,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
                 .flatMap(List::stream)
                 .toList();
         return text
-                + Repeats.underNames(Repeats.similarWithNames(
+                + Repeats.underNames(Repeats.sameWithNames(
                         ordered,
                         TopicDrift::topic,
                         drift -> drift.severity() == TopicDrift.Severity.REMARK

@@ -2,6 +2,7 @@
 package io.quorate.backup.execute;
 
 import io.quorate.backup.plan.RestorePlan;
+import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.JsonParts;
@@ -54,10 +55,16 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
         Repeats.similar(outdated)
                 .forEach(reason ->
                         text.append("the plan is stale: ").append(reason).append('\n'));
-        Repeats.similar(steps, result -> result.step().subject(), StepResult::describe)
+        Repeats.same(steps, result -> result.step().subject(), StepResult::describe)
                 .forEach(line -> text.append(line).append('\n'));
         for (RestoreStep.Outcome left : List.of(RestoreStep.Outcome.REFUSED, RestoreStep.Outcome.NOT_POSSIBLE)) {
-            Repeats.similar(plan.steps(left), RestoreStep::subject, RestoreStep::describe)
+            Repeats.byKind(
+                            plan.steps(left),
+                            step -> step.section() == RestoreSection.OFFSETS
+                                    ? Repeats.shape(step.subject(), step.describe())
+                                    : Repeats.withoutName(Repeats.nameIn(step.subject()), step.describe()),
+                            RestoreStep::subject,
+                            RestoreStep::describe)
                     .forEach(line -> text.append(line).append('\n'));
         }
         String kept = plan.kept().isEmpty() ? "" : ", apart from what the plan keeps";

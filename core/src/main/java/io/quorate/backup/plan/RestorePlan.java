@@ -121,18 +121,15 @@ public record RestorePlan(
     public String describe() {
         StringBuilder text = new StringBuilder("restore of cluster " + backup.clusterId() + " as of "
                 + backup.observedAt() + " to cluster " + targetId + "\n");
-        // Apart from offsets, the values of writes matter to a reviewer, so only equal ones are merged.
         Repeats.byKind(
                         steps.stream()
                                 .filter(step -> step.outcome() != Outcome.SAME)
                                 .toList(),
-                        step -> step.isWrite() && step.section() != RestoreSection.OFFSETS
-                                ? step.describe().replace(step.subject(), "")
-                                : Repeats.shape(step.subject(), step.describe()),
-                        RestoreStep::subject,
+                        RestorePlan::kind,
+                        RestorePlan::name,
                         RestoreStep::describe)
                 .forEach(line -> text.append("  ").append(line).append('\n'));
-        Repeats.similar(warnings())
+        Repeats.same(warnings())
                 .forEach(warning -> text.append("  warning: ").append(warning).append('\n'));
         Repeats.similar(kept)
                 .forEach(thing -> text.append("  keep ").append(thing).append('\n'));
@@ -141,6 +138,24 @@ public record RestorePlan(
                 .collect(Collectors.joining(", "));
         text.append("  total: ").append(sums);
         return text.append('\n').toString();
+    }
+
+    /** Values matter in a write, and in a refusal that a consent can turn into one. */
+    private static String kind(RestoreStep step) {
+        return step.isWrite() || (step.outcome() == Outcome.REFUSED && step.section() != RestoreSection.OFFSETS)
+                ? Repeats.withoutName(name(step), step.describe())
+                : Repeats.shape(step.subject(), step.describe());
+    }
+
+    /** ACLs are equal if they differ only in the name of their resource, unless that stands for all. */
+    private static String name(RestoreStep step) {
+        if (step.item() instanceof RestoreItem.OfAcl item) {
+            String resource = item.acl().pattern().name();
+            return resource.equals("*") ? "" : resource;
+        }
+        return step.item() instanceof RestoreItem.OfConfigs configs
+                ? configs.name()
+                : step.item() instanceof RestoreItem.OfTopic topic ? topic.name() : step.subject();
     }
 
     /**

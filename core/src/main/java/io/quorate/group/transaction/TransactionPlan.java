@@ -81,7 +81,8 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
-        problems.forEach(problem -> text.append("refused: ").append(problem).append('\n'));
+        Repeats.similar(problems)
+                .forEach(problem -> text.append("refused: ").append(problem).append('\n'));
         for (OpenTransaction open : ends) {
             text.append("abort ")
                     .append(subject(open))
@@ -98,7 +99,7 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
         warnings().forEach(warning -> text.append("warning: ").append(warning).append('\n'));
         return String.join(
                 "",
-                Repeats.similar(text.toString().lines().map(line -> line + "\n").toList()));
+                Repeats.same(text.toString().lines().map(line -> line + "\n").toList()));
     }
 
     /**

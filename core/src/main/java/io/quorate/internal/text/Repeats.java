@@ -3,12 +3,15 @@ package io.quorate.internal.text;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,6 +19,9 @@ import java.util.regex.Pattern;
  * Shortens a long list of problems or steps for people. A kind of entry that repeats is shown once, with a count and a few names:
  * {@code a-0 is offline. [9 more like this: a-1, a-2, a-3, a-4, a-5, ...]}. No kind is dropped, the order is kept, and a short
  * list stays whole. Never use it for values, facts, or text that is the only record of something.
+ *
+ * <p>Text that precedes a consent or a write uses {@code same} or {@link #perVictim}, which hide no value. {@code similar} erases numbers, so
+ * it is only for refusals and gaps.
  */
 public final class Repeats {
     /** A list of this length is never shortened. */
@@ -35,7 +41,46 @@ public final class Repeats {
 
     /** Merges entries that differ only in their names. For steps whose values matter. */
     public static <T> List<String> same(Collection<T> all, Function<T, ?> name, Function<T, String> text) {
-        return byKind(all, one -> text.apply(one).replace(name.apply(one).toString(), "\0"), name, text);
+        return byKind(all, one -> withoutName(name.apply(one).toString(), text.apply(one)), name, text);
+    }
+
+    /** Merges sentences that differ only in the partition, topic or group that they name first. */
+    public static List<String> same(Collection<String> texts) {
+        return same(texts, Repeats::nameIn, text -> text);
+    }
+
+    /**
+     * Gives each victim of a long list one line for each kind: its entry with the largest {@code amount}, and its total. Victims are merged only
+     * if those figures are equal.
+     */
+    public static <T> List<String> perVictim(
+            Collection<T> all,
+            Function<T, ?> kind,
+            Function<T, String> victim,
+            ToLongFunction<T> amount,
+            Function<T, String> text) {
+        if (isShort(all, text)) {
+            return all.stream().map(text).toList();
+        }
+        record Loss(String victim, List<?> figures, String text) {}
+        Map<List<?>, List<T>> byVictim = new LinkedHashMap<>();
+        all.forEach(
+                one -> byVictim.computeIfAbsent(List.of(kind.apply(one), victim.apply(one)), any -> new ArrayList<>())
+                        .add(one));
+        List<Loss> losses = new ArrayList<>();
+        for (List<T> own : byVictim.values()) {
+            T worst = Collections.max(own, Comparator.comparingLong(amount));
+            long total = own.stream().mapToLong(amount).sum();
+            String sum = own.size() == 1
+                    ? ""
+                    : " [the most of " + own.size() + " partitions; " + total + " in total for " + victim.apply(worst)
+                            + "]";
+            losses.add(new Loss(
+                    victim.apply(worst),
+                    List.of(kind.apply(worst), amount.applyAsLong(worst), total),
+                    text.apply(worst) + sum));
+        }
+        return byKind(losses, Loss::figures, Loss::victim, Loss::text);
     }
 
     /** Merges sentences about partitions, topics or groups that differ only in names and numbers. */
@@ -48,10 +93,10 @@ public final class Repeats {
         return byKind(all, one -> shape(name.apply(one).toString(), text.apply(one)), name, text);
     }
 
-    /** Like {@link #similar(Collection, Function, Function)}, but returns each text with its name, to list it under that. */
-    public static <T> List<Map.Entry<String, String>> similarWithNames(
+    /** Like {@link #same(Collection, Function, Function)}, but returns each text with its name, to list it under that. */
+    public static <T> List<Map.Entry<String, String>> sameWithNames(
             Collection<T> all, Function<T, String> name, Function<T, String> text) {
-        return merge(all, one -> shape(name.apply(one), text.apply(one)), name, text, Map::entry);
+        return merge(all, one -> withoutName(name.apply(one), text.apply(one)), name, text, Map::entry);
     }
 
     /** Each name once, on a new line, followed by its texts. */
@@ -75,6 +120,13 @@ public final class Repeats {
         return found.find() ? found.group() : "";
     }
 
+    /** What equal entries have in common. */
+    public static String withoutName(String name, String text) {
+        return name.isEmpty() || !text.contains(name)
+                ? text
+                : text.replaceAll("(?<!\\w)" + Pattern.quote(name) + "(?!\\w)", "\0");
+    }
+
     /** What similar entries have in common: the text without the name and numbers. */
     public static String shape(String name, String text) {
         return name.isEmpty() ? text : NUMBERS.matcher(text.replace(name, "0")).replaceAll("");
@@ -86,9 +138,7 @@ public final class Repeats {
             Function<T, ?> name,
             Function<T, String> text,
             BiFunction<String, String, R> result) {
-        boolean whole = all.size() <= SHORT
-                || (all.size() <= SCREEN_ENTRIES
-                        && all.stream().map(text).mapToInt(String::length).sum() <= SCREEN_CHARACTERS);
+        boolean whole = isShort(all, text);
         Map<Object, List<String>> kinds = new HashMap<>();
         all.forEach(one -> kinds.computeIfAbsent(kind.apply(one), any -> new ArrayList<>())
                 .add(name.apply(one).toString()));
@@ -103,6 +153,12 @@ public final class Repeats {
             }
         }
         return shown;
+    }
+
+    private static <T> boolean isShort(Collection<T> all, Function<T, String> text) {
+        return all.size() <= SHORT
+                || (all.size() <= SCREEN_ENTRIES
+                        && all.stream().map(text).mapToInt(String::length).sum() <= SCREEN_CHARACTERS);
     }
 
     /** Adds the count to the first line. A text may start with its line break. */

@@ -166,7 +166,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 .filter(drift ->
                         !(drift instanceof TopicDrift.ReplicationFactor && notReassigned.contains(drift.topic())))
                 .toList();
-        String leftOut = Repeats.similar(
+        String leftOut = Repeats.same(
                         changes.leftOut(),
                         left -> left.drift().topic(),
                         left -> "\nNot changed: " + left.drift().topic() + " (" + left.reason() + ")")

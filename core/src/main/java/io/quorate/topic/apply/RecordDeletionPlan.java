@@ -160,10 +160,11 @@ public final class RecordDeletionPlan implements Plan {
     public String describe() {
         List<String> lines = new ArrayList<>();
         Repeats.similar(problems).forEach(problem -> lines.add("refused: " + problem));
-        List<String> shown = Repeats.byKind(
+        List<String> shown = Repeats.perVictim(
                 cuts,
-                cut -> cut.deleted() > 0,
-                Cut::partition,
+                Object::getClass,
+                cut -> cut.partition().topic(),
+                Cut::deleted,
                 cut -> cut.partition() + ": before " + cut.before() + " (log " + cut.logStart() + " to " + cut.logEnd()
                         + "), deletes " + Text.count(cut.deleted(), "offset"));
         lines.addAll(shown);
@@ -172,10 +173,11 @@ public final class RecordDeletionPlan implements Plan {
                     + Text.count(cuts.stream().mapToLong(Cut::deleted).sum(), "offset"));
         }
         List<AffectedGroup> affected = groups.orElse(List.of());
-        lines.addAll(Repeats.byKind(
+        lines.addAll(Repeats.perVictim(
                 affected,
-                group -> List.of(group.unread() > 0, group.needsMove()),
+                group -> movesGroups && group.needsMove(),
                 AffectedGroup::groupId,
+                AffectedGroup::unread,
                 group -> loss(group)
                         + (group.commit().isPresent()
                                 ? " (commit " + group.commit().getAsLong() + ")"

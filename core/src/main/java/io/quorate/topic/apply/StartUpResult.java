@@ -182,7 +182,7 @@ public final class StartUpResult implements OperationResult {
                     .filter(drift -> declared.contains(drift.topic()) == own)
                     .sorted(Comparator.comparing(TopicDrift::topic))
                     .toList();
-            Repeats.similarWithNames(some, TopicDrift::topic, text)
+            Repeats.sameWithNames(some, TopicDrift::topic, text)
                     .forEach(line -> byTopic.merge(line.getKey(), "\n    " + line.getValue(), String::concat));
         }
     }

@@ -128,13 +128,12 @@ public final class TopicDeletionPlan implements Plan {
         idle.ifPresent(age -> lines.add("newest record dated " + Text.duration(Duration.ofSeconds(age.toSeconds()))
                 + " ago" + (isBeingWritten() ? ": a producer may still be running" : "")));
         lines.addAll(Repeats.same(activeGroups, group -> group, group -> "group " + group + " is active and reads it"));
-        lines.addAll(Repeats.similar(records.notes()));
+        lines.addAll(Repeats.same(records.notes()));
         lines.addAll(streamsWarnings);
         Map<String, Long> unread = new TreeMap<>();
         groups().orElse(List.of()).forEach(group -> unread.merge(group.groupId(), group.unread(), Long::sum));
-        lines.addAll(Repeats.byKind(
+        lines.addAll(Repeats.same(
                 unread.entrySet(),
-                one -> one.getValue() > 0,
                 Map.Entry::getKey,
                 one -> "group " + one.getKey() + " loses " + Text.count(one.getValue(), "unread offset")));
         lines.addAll(Repeats.similar(

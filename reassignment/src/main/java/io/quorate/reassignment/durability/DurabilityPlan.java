@@ -162,15 +162,15 @@ public final class DurabilityPlan implements Plan {
         }
         lines.addAll(Repeats.byKind(
                 IntStream.range(0, steps.size()).boxed().toList(),
-                i -> Repeats.shape(topic(steps.get(i)), steps.get(i).describe()),
+                i -> Repeats.withoutName(topic(steps.get(i)), steps.get(i).describe()),
                 i -> topic(steps.get(i)),
                 i -> String.format("%4d. %s", i + 1, steps.get(i).describe())));
         if (!steps.isEmpty()) {
             lines.add("Total to copy between brokers: " + Text.bytes(bytesToCopy()) + ".");
             throttleAdvice.ifPresent(lines::add);
         }
-        Repeats.similar(notes).forEach(note -> lines.add("  * Note: " + note));
-        lines.addAll(Repeats.similar(
+        Repeats.same(notes).forEach(note -> lines.add("  * Note: " + note));
+        lines.addAll(Repeats.same(
                 advice.stream().map(item -> "  * Manual action: " + text(item)).toList()));
         return String.join("\n", lines) + "\n";
     }

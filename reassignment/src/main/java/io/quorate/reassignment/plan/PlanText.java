@@ -20,7 +20,9 @@ final class PlanText {
             lines.add("There is no valid plan:");
             lines.addAll(Repeats.byKind(
                     plan.problems(),
-                    Object::getClass,
+                    // A broker that would delete records is named with its setting, because the refusal asks for
+                    // consent.
+                    one -> one instanceof PlanProblem.UnusableBroker ? one : one.getClass(),
                     one -> Repeats.nameIn(one.describe()),
                     one -> "  " + one.describe()));
             return String.join("\n", lines);
@@ -40,6 +42,7 @@ final class PlanText {
         lines.addAll(Text.lines(moves, SHOWN, "  "));
         if (plan.moves().size() > SHOWN) {
             lines.add(Text.more(plan.moves().size() - SHOWN, "  "));
+            lines.addAll(factorChanges(plan.moves()));
         }
         if (plan.moves().isEmpty() || plan.request().goal() instanceof ReassignmentGoal.ExplicitTarget) {
             lines.addAll(Text.lines(plan.logDirMoves(), SHOWN, "  "));
@@ -55,12 +58,24 @@ final class PlanText {
             lines.addAll(LoadTable.of(plan));
             lines.addAll(plan.copyAdvice());
         }
-        lines.addAll(Repeats.byKind(
-                plan.warnings(),
-                PlanWarning::kind,
-                one -> Repeats.nameIn(one.text()),
-                one -> "Warning: " + one.text()));
+        lines.addAll(Repeats.same(plan.warnings(), one -> Repeats.nameIn(one.text()), one -> "Warning: " + one.text()));
         return String.join("\n", lines);
+    }
+
+    /** The list of moves is cut off, and must not hide that a topic gains or loses replicas. */
+    private static List<String> factorChanges(List<PartitionMove> moves) {
+        record Change(String topic, int from, int to) {}
+        List<Change> changes = moves.stream()
+                .filter(move -> move.from().size() != move.to().size())
+                .map(move -> new Change(
+                        move.partition().topic(), move.from().size(), move.to().size()))
+                .distinct()
+                .toList();
+        return Repeats.same(
+                changes,
+                Change::topic,
+                one -> "Partitions of " + one.topic() + " go from " + one.from() + " to "
+                        + Text.count(one.to(), "replica") + ".");
     }
 
     /** Lists the elections of the goals that are about leaders. Those of other goals follow from their moves. */

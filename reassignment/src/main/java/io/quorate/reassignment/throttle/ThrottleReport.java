@@ -40,8 +40,8 @@ public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
         }
         List<String> lines = new ArrayList<>();
         left.forEach(found -> lines.add(found.describe()));
-        gaps.forEach(gap -> lines.add("Could not read " + gap.describe()));
-        return String.join("\n", Repeats.similar(lines));
+        lines.addAll(Repeats.similar(gaps, Gap::subject, gap -> "Could not read " + gap.describe()));
+        return String.join("\n", Repeats.same(lines));
     }
 
     static ThrottleReport of(
