@@ -186,9 +186,9 @@ public final class Reassignments {
     }
 
     /**
-     * Reads back a plan that another process made, and checks it against the cluster. Changes nothing. It has the same goal, and the same moves
-     * but for those of topics that were deleted. A run that empties a broker or a log dir also moves what was created there since. A topic
-     * filter is stored as the topics that it matched, so a later topic is out of scope. If the goal is about whole brokers, such as a
+     * Reads back a plan that another process made, and checks it against the cluster. Changes nothing. It has the same goal, and the same
+     * moves except those of topics that were deleted. A run that empties a broker or a log dir also moves what was created there since. A
+     * topic filter is stored as the topics that it matched, so a later topic is out of scope. If the goal is about whole brokers, such as a
      * decommission, a later topic on them refuses a plan with a filter, because the filter might match it.
      *
      * @param json the result of {@link ReassignmentPlan#toJson()}

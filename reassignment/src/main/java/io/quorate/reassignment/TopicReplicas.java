@@ -45,7 +45,7 @@ import java.util.stream.Collectors;
 public final class TopicReplicas implements TopicReassigner {
     private final UnaryOperator<ReassignmentExecutor.Builder> settings;
 
-    /** Creates one with default settings. */
+    /** Creates a reassigner with default settings. */
     public TopicReplicas() {
         this(executor -> executor);
     }
@@ -55,10 +55,10 @@ public final class TopicReplicas implements TopicReassigner {
     }
 
     /**
-     * Returns one whose executor has other settings.
+     * Returns a reassigner with custom executor settings.
      *
-     * @param settings makes them, for each reassignment; a throttle of the reconciler is set already
-     * @return what copies replicas
+     * @param settings configures the executor of each reassignment; the reconciler's throttle, if any, is already set
+     * @return the reassigner
      */
     public static TopicReassigner with(UnaryOperator<ReassignmentExecutor.Builder> settings) {
         return new TopicReplicas(settings);

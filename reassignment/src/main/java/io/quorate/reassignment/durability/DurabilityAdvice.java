@@ -83,7 +83,7 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * A controller could vote, and nobody knows where it listens.
+     * A controller could become a voter, but its endpoint is unknown.
      *
      * @param nodeId the controller
      */
@@ -98,7 +98,7 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * A node should be gone for good, and it runs.
+     * A node that the policy retires is still running.
      *
      * @param nodeId the node
      */
@@ -116,8 +116,8 @@ public sealed interface DurabilityAdvice extends Finding {
      * can only be changed in the properties of the brokers.
      *
      * @param key the config
-     * @param value what it is
-     * @param wanted what it should be
+     * @param value the current value
+     * @param wanted the required value
      */
     record StaticBrokerConfig(String key, int value, int wanted) implements DurabilityAdvice {
         @Override
@@ -130,12 +130,12 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * A broker has a {@code min.insync.replicas} of its own that is too low. It beats the default of all brokers in the partitions
-     * that this broker leads, unless their topic has one. A run changes it only if it has to raise the default, too.
+     * A broker overrides {@code min.insync.replicas} with a value that is too low. It takes precedence over the cluster default in the
+     * partitions that this broker leads, unless their topic sets a value. A run changes it only if it also has to raise the default.
      *
      * @param nodeId the broker
-     * @param value what it is
-     * @param wanted what it should be
+     * @param value the current value
+     * @param wanted the required value
      */
     record OwnMinIsr(int nodeId, int value, int wanted) implements DurabilityAdvice {
         @Override
@@ -148,11 +148,11 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * The cluster's default of {@code min.insync.replicas} is left as it is, because topics that the policy does not cover
-     * take their value from it and would stop at the loss of one broker.
+     * The cluster's default of {@code min.insync.replicas} is left as it is, because topics that the policy does not cover take their value
+     * from it and would reject writes after the loss of one broker.
      *
-     * @param value what it is
-     * @param wanted what it should be
+     * @param value the current value
+     * @param wanted the required value
      * @param topics the topics
      */
     record DefaultMinIsrKept(int value, int wanted, List<String> topics) implements DurabilityAdvice {
@@ -185,7 +185,7 @@ public sealed interface DurabilityAdvice extends Finding {
     /**
      * Something could not be checked, and the plan runs without it.
      *
-     * @param gap what, why, and what to do
+     * @param gap the skipped check, with its cause and remedy
      */
     record NotChecked(Gap gap) implements DurabilityAdvice {
         @Override

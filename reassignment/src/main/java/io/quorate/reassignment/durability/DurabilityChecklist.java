@@ -21,20 +21,20 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Does a cluster meet a policy? Read from the cluster as it was seen, not from what a plan meant to do.
+ * The checks of a cluster against a policy. They use the observed state, not the intended result of a plan.
  *
  * <p>Before Kafka 3.7, the default {@code min.insync.replicas} is not required while it would make new topics reject writes. Its line then
  * judges the existing topics, including those created during a run, and says what remains to be done.
  *
- * @param lines the answers, one for each question; a question that could not be answered is not met
+ * @param lines one line per check; a check that could not be evaluated is not met
  */
 public record DurabilityChecklist(List<Line> lines) {
     /**
-     * One question and its answer.
+     * One check and its result.
      *
-     * @param question what is asked, for example {@code replication factor 3 everywhere}
-     * @param met whether it is so
-     * @param seen what was seen
+     * @param question the condition, for example {@code replication factor 3 everywhere}
+     * @param met whether the condition holds
+     * @param seen the observed values
      */
     public record Line(String question, boolean met, String seen) {
         /** {@return the line as text, for example {@code [ok] all replicas in sync: 103 of 103 partitions}} */
@@ -51,9 +51,9 @@ public record DurabilityChecklist(List<Line> lines) {
     /**
      * Checks a cluster.
      *
-     * @param policy what it should meet
-     * @param state the cluster as it was seen
-     * @return the list
+     * @param policy the policy to check against
+     * @param state the observed cluster state
+     * @return the checklist
      */
     public static DurabilityChecklist of(DurabilityPolicy policy, ClusterState state) {
         int factor = policy.replicationFactor();
@@ -83,7 +83,7 @@ public record DurabilityChecklist(List<Line> lines) {
     }
 
     /**
-     * Tells whether the cluster meets the policy.
+     * Returns whether the cluster meets the policy.
      *
      * @return {@code true} if every line is met
      */
@@ -91,7 +91,7 @@ public record DurabilityChecklist(List<Line> lines) {
         return lines.stream().allMatch(Line::met);
     }
 
-    /** {@return the list as text for people} */
+    /** {@return the list as human-readable text} */
     public String describe() {
         return lines.stream().map(Line::describe).collect(Collectors.joining("\n"));
     }

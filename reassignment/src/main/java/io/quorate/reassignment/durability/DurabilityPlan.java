@@ -65,7 +65,7 @@ public final class DurabilityPlan implements Plan {
         return clusterId;
     }
 
-    /** {@return what the plan aims at} */
+    /** {@return the target policy} */
     public DurabilityPolicy policy() {
         return policy;
     }
@@ -80,13 +80,13 @@ public final class DurabilityPlan implements Plan {
         return problems;
     }
 
-    /** {@return what the plan cannot do, and an operator has to} */
+    /** {@return the manual actions that the plan leaves to an operator} */
     public List<DurabilityAdvice> advice() {
         return advice;
     }
 
     /**
-     * Tells whether there is nothing to do.
+     * Returns whether there is nothing to do.
      *
      * @return {@code true} if there is neither a step nor a problem
      */
@@ -145,7 +145,8 @@ public final class DurabilityPlan implements Plan {
     /**
      * Returns the dry run.
      *
-     * @return what will be done, how long large copies take at least, what is refused, and what has to be done by hand, as text for people
+     * @return what will be done, how long large copies take at least, what is refused, and what has to be done by hand, as human-readable
+     *     text
      */
     @Override
     public String describe() {

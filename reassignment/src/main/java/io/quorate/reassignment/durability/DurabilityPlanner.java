@@ -33,24 +33,23 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ol>
  *   <li>The brokers that receive replicas are online.
- *   <li>Controllers join the quorum, one after the other, up to the number wanted. One that got a new disk takes its own place,
- *       and what is {@linkplain DurabilityPolicy.Builder#retire gone for good} is forgotten.
- *   <li>The partitions of all topics, internal ones too, get the replicas they lack. Replicas that are there stay.
+ *   <li>Controllers join the quorum, one after the other, up to the number wanted. One with a new disk replaces its old voter entry, and
+ *       {@linkplain DurabilityPolicy.Builder#retire retired nodes} are unregistered.
+ *   <li>The partitions of all topics, internal ones too, get the replicas they lack. Existing replicas are kept.
  *   <li>Every replica is in the ISR.
- *   <li>Only then {@code min.insync.replicas} is raised, per topic and as the cluster's default: raised earlier it would
- *       stop every {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the default is left
- *       alone while brokers would create topics with fewer replicas than that, because those would reject such writes.
- *   <li>Where the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, {@code min.insync.replicas} that is
- *       above it is lowered, and only then replicas are taken away: the other way round producers would stop.
+ *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default: raised earlier it would stop every {@code
+ *       acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the default is left alone while brokers would create
+ *       topics with fewer replicas than that, because those would reject such writes.
+ *   <li>Where the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, {@code min.insync.replicas} that is above it is lowered,
+ *       and only then are replicas removed, because the reverse order would block producers.
  *   <li>Preferred leaders are spread and elected.
  * </ol>
  *
- * <p>If the policy is not exact, nothing is taken away. Where to put replicas, which ones go, and who leads, is the decision
- * of the {@link ReassignmentPlanner}.
+ * <p>If the policy is not exact, nothing is removed. {@link ReassignmentPlanner} chooses the replicas to add or remove, and the leaders.
  *
- * <p>What the cluster has already is not planned again, so planning on the result gives an empty plan, and planning after
- * a crash gives the rest. A reassignment that is going on and leads where the policy wants to go is adopted, even if its receiver is offline; any other is
- * a problem. Pure, deterministic, thread-safe.
+ * <p>Completed steps are not planned again, so planning on the result gives an empty plan, and planning after a crash gives the rest. An
+ * ongoing reassignment whose target meets the policy is adopted, even if its receiver is offline; any other is a problem. Pure,
+ * deterministic, thread-safe.
  */
 public final class DurabilityPlanner {
     private final DurabilityPolicy policy;
@@ -64,7 +63,7 @@ public final class DurabilityPlanner {
     /**
      * Returns a planner.
      *
-     * @param policy what to aim at
+     * @param policy the target policy
      * @return the planner
      */
     public static DurabilityPlanner targeting(DurabilityPolicy policy) {
@@ -85,10 +84,10 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Plans. Changes nothing. A receiver that keeps fewer records than the leader is a note, because a state has no records; the run
-     * reads them before it starts.
+     * Plans the steps. Changes nothing. A receiver that keeps fewer records than the leader is a note, because a state has no records; the
+     * run reads them before it starts.
      *
-     * @param state the cluster as it was seen, with all sections
+     * @param state the observed cluster state, with all sections
      * @return the plan; with problems where it cannot be run
      */
     public DurabilityPlan plan(ClusterState state) {
@@ -98,7 +97,7 @@ public final class DurabilityPlanner {
     /**
      * Plans, and refuses a receiver whose retention or cleanup policy would delete existing records. Changes nothing.
      *
-     * @param state the cluster as it was seen, with all sections
+     * @param state the observed cluster state, with all sections
      * @param oldestRecords gives the time of the first record of each partition where it is known; called only if a receiver keeps less
      * @return the plan; with problems where it cannot be run
      */

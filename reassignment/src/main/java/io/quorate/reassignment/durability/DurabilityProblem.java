@@ -33,9 +33,9 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * Something that decides could not be read.
+     * Information that the plan requires could not be read.
      *
-     * @param gap what and why
+     * @param gap the missing information and its cause
      */
     record NotObserved(Gap gap) implements DurabilityProblem {
         @Override
@@ -76,10 +76,10 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * A topic asks for more replicas in sync than its partitions should have.
+     * A topic's {@code min.insync.replicas} exceeds the target replication factor.
      *
      * @param topic the topic
-     * @param replicationFactor what its partitions should have
+     * @param replicationFactor the target replication factor
      * @param minInSyncReplicas its {@code min.insync.replicas}
      */
     record BelowMinIsr(String topic, int replicationFactor, int minInSyncReplicas) implements DurabilityProblem {
@@ -97,9 +97,9 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * No broker takes a replica that a partition lacks.
+     * No broker can receive a missing replica.
      *
-     * @param reason which one, and why
+     * @param reason the replica, and why it cannot be placed
      */
     record NoPlacement(String reason) implements DurabilityProblem {
         @Override
@@ -135,7 +135,7 @@ public sealed interface DurabilityProblem extends Finding {
     /**
      * A partition has no leader, so it cannot be copied.
      *
-     * @param partition which
+     * @param partition the partition
      * @param candidates the brokers of which one must come back: the ELR, else the last known ELR, else the ISR
      */
     record OfflinePartition(TopicPartition partition, List<Integer> candidates) implements DurabilityProblem {
@@ -156,10 +156,10 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * A partition is being reassigned to something that the policy does not want.
+     * A partition is being reassigned to a target that does not meet the policy.
      *
-     * @param partition which
-     * @param target where the reassignment leads
+     * @param partition the partition
+     * @param target the target replicas of that reassignment
      */
     record ForeignReassignment(TopicPartition partition, List<Integer> target) implements DurabilityProblem {
         /** Copies the ids. */
@@ -183,7 +183,7 @@ public sealed interface DurabilityProblem extends Finding {
      *
      * @param nodeId the broker
      * @param path the log dir
-     * @param cause what the broker says
+     * @param cause the error that the broker reports
      */
     record FailedLogDir(int nodeId, String path, String cause) implements DurabilityProblem {
         @Override
@@ -202,8 +202,8 @@ public sealed interface DurabilityProblem extends Finding {
      *
      * @param nodeId the broker
      * @param path the log dir
-     * @param needed how many bytes may land there, with a reserve
-     * @param usable how many can be written; -1 if the broker does not say
+     * @param needed the bytes that may be copied into it, plus a reserve
+     * @param usable the free bytes; -1 if the broker does not report them
      */
     record NotEnoughDisk(int nodeId, String path, long needed, long usable) implements DurabilityProblem {
         @Override

@@ -10,10 +10,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/**
- * A step on the way to a durable cluster. Steps are done in the order of the plan; each can be done again without harm,
- * and the cluster is consistent between any two of them.
- */
+/** A step of a durability plan. Steps run in plan order; each is idempotent, and the cluster is consistent between any two of them. */
 public sealed interface DurabilityStep
         permits DurabilityStep.AwaitBrokers,
                 DurabilityStep.AddVoter,
@@ -25,22 +22,22 @@ public sealed interface DurabilityStep
                 DurabilityStep.RaiseDefaultMinIsr,
                 DurabilityStep.LowerMinIsr,
                 DurabilityStep.SpreadLeaders {
-    /** {@return what the step does; a line for people} */
+    /** {@return a one-line description of the step} */
     String describe();
 
     /**
-     * Calls the method of a handler that is for this step.
+     * Calls the handler's method for this type of step.
      *
-     * @param handler what to call
-     * @param <R> what it returns
-     * @return what it returned
+     * @param handler the handler
+     * @param <R> the result type
+     * @return the handler's result
      */
     <R> R accept(Handler<R> handler);
 
     /**
-     * One method for each step.
+     * A visitor with one method for each type of step.
      *
-     * @param <R> what they return
+     * @param <R> the result type
      */
     interface Handler<R> extends NodeStepHandler<R> {
         /**
@@ -92,7 +89,7 @@ public sealed interface DurabilityStep
         R lowerMinIsr(LowerMinIsr step);
 
         /**
-         * Takes replicas of a topic away.
+         * Removes replicas from a topic.
          *
          * @param step the step
          * @return the handler's result
@@ -109,9 +106,9 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * The brokers that will receive replicas have joined and are not fenced. Changes nothing.
+     * Waits until the brokers that will receive replicas are registered and not fenced. Changes nothing.
      *
-     * @param nodeIds which
+     * @param nodeIds their node ids
      */
     record AwaitBrokers(Set<Integer> nodeIds) implements DurabilityStep {
         /** Copies the ids. */
@@ -135,7 +132,7 @@ public sealed interface DurabilityStep
      *
      * @param nodeId the controller
      * @param directoryId the id of its metadata log directory
-     * @param endpoints where it listens
+     * @param endpoints its controller endpoints
      */
     record AddVoter(int nodeId, Uuid directoryId, List<ControllerEndpoint> endpoints) implements DurabilityStep {
         /** Copies the endpoints. */
@@ -155,15 +152,15 @@ public sealed interface DurabilityStep
         }
     }
 
-    /** Partitions of a topic get another number of replicas. */
+    /** Changes the replication factor of partitions of one topic. */
     sealed interface ReplicaChange extends DurabilityStep permits GrowReplicas, ShrinkReplicas {
-        /** {@return which topic} */
+        /** {@return the topic's name} */
         String topic();
 
-        /** {@return which topic of that name: one that was deleted and created again is another} */
+        /** {@return the topic's id, which changes if the topic is deleted and recreated} */
         Uuid topicId();
 
-        /** {@return what changes} */
+        /** {@return the replica changes} */
         List<PartitionMove> moves();
 
         /** {@return how much is copied over the network, all new replicas together, in bytes} */
@@ -171,12 +168,12 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * Partitions of a topic get more replicas. The replicas that are there stay, in their order.
+     * Adds replicas to partitions of a topic. Existing replicas are kept, in their order.
      *
      * @param topic the topic's name
      * @param topicId the topic's id: a topic that was deleted and created again is another topic
      * @param moves the partitions that grow
-     * @param bytes how much is copied over the network, all new replicas together
+     * @param bytes the total bytes to copy over the network
      */
     record GrowReplicas(String topic, Uuid topicId, List<PartitionMove> moves, long bytes) implements ReplicaChange {
         /** Copies the moves. */
@@ -200,7 +197,7 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * Every replica of topics is in the ISR. Changes nothing.
+     * Waits until every replica of the topics is in the ISR. Changes nothing.
      *
      * @param topics their names
      */
@@ -226,8 +223,8 @@ public sealed interface DurabilityStep
      *
      * @param topic the topic's name
      * @param topicId the topic's id
-     * @param from what it is
-     * @param to what it will be
+     * @param from the current value
+     * @param to the new value
      */
     record RaiseMinIsr(String topic, Uuid topicId, int from, int to) implements DurabilityStep {
         @Override
@@ -242,10 +239,10 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * {@code min.insync.replicas} is set for all brokers, for topics that will be made later.
+     * Raises the cluster default of {@code min.insync.replicas}, for topics that are created later.
      *
-     * @param from what it is on the broker that has the lowest
-     * @param to what it will be
+     * @param from the lowest current value among the brokers
+     * @param to the new value
      */
     record RaiseDefaultMinIsr(int from, int to) implements DurabilityStep {
         @Override
@@ -260,13 +257,12 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * {@code min.insync.replicas} of a topic is lowered, before it loses replicas: the other way round {@code acks=all}
-     * producers of a partition could stop.
+     * Lowers a topic's {@code min.insync.replicas} before replicas are removed. The reverse order could block {@code acks=all} producers.
      *
      * @param topic the topic's name
      * @param topicId the topic's id
-     * @param from what it is
-     * @param to what it will be
+     * @param from the current value
+     * @param to the new value
      */
     record LowerMinIsr(String topic, Uuid topicId, int from, int to) implements DurabilityStep {
         @Override

@@ -5,10 +5,10 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The cluster forgets a node that is gone for good: as a broker, and as a voter of the quorum.
+ * Unregisters a retired broker, and removes it from the quorum's voters.
  *
  * @param nodeId the node
- * @param voter the id of the metadata log directory that it votes with; empty if it does not vote
+ * @param voter the metadata log directory id of its voter entry; empty if it is not a voter
  */
 public record ForgetNode(int nodeId, Optional<Uuid> voter) implements DurabilityStep {
     @Override

@@ -2,9 +2,9 @@
 package io.quorate.reassignment.durability;
 
 /**
- * The part of a {@link DurabilityStep.Handler} that is for steps about nodes.
+ * The methods of a {@link DurabilityStep.Handler} for steps that change nodes.
  *
- * @param <R> what its methods return
+ * @param <R> the result type
  */
 public interface NodeStepHandler<R> {
     /**
@@ -16,7 +16,7 @@ public interface NodeStepHandler<R> {
     R addVoter(DurabilityStep.AddVoter step);
 
     /**
-     * Gives the vote of a controller to its new disk.
+     * Replaces the voter entry of a controller that has a new disk.
      *
      * @param step the step
      * @return the handler's result; if not implemented, that of {@link #addVoter} for the new disk
@@ -26,7 +26,7 @@ public interface NodeStepHandler<R> {
     }
 
     /**
-     * Makes the cluster forget a node. Only plans of a policy that {@linkplain DurabilityPolicy.Builder#retire names such} have it.
+     * Unregisters a node. This step occurs only if the policy {@linkplain DurabilityPolicy.Builder#retire retires nodes}.
      *
      * @param step the step
      * @return the handler's result

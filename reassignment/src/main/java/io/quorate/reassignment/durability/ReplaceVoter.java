@@ -4,11 +4,11 @@ package io.quorate.reassignment.durability;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A controller that got a new disk votes again: its seat in the quorum is kept for the old one, which never comes back. That is removed,
- * once the new one has caught up, and the new one is added (KIP-853, Kafka 3.9).
+ * Makes a controller with a new disk a voter again. Its voter entry still names the lost metadata log directory. Once the controller has
+ * caught up, that entry is removed and a new one is added (KIP-853, Kafka 3.9).
  *
  * @param successor the controller with its new disk
- * @param replaced the id of the metadata log directory that votes no more
+ * @param replaced the id of the old metadata log directory
  */
 public record ReplaceVoter(DurabilityStep.AddVoter successor, Uuid replaced) implements DurabilityStep {
     @Override

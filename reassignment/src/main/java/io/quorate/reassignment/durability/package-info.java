@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Plans the way from one broker to a highly available cluster. Nothing here changes a cluster.
- */
+/** Plans the steps from one broker to a highly available cluster. Nothing here changes a cluster. */
 @NullMarked
 package io.quorate.reassignment.durability;
 

@@ -28,11 +28,11 @@ public final class AdmissionLimits {
     private final Order order;
     private final boolean oneTopicAtATime;
 
-    /** In which order moves of the same urgency are made. Repairs always come first, and under-replicated ones last. */
+    /** The order of moves with the same priority. Repairs always come first, and under-replicated partitions last. */
     public enum Order {
-        /** Small partitions first: many are done soon. */
+        /** Small partitions first, so that many finish early. */
         SMALL_FIRST,
-        /** Large partitions first: the last ones are small, so the end is even. */
+        /** Large partitions first, so that the last copies are small and finish close together. */
         LARGE_FIRST
     }
 
@@ -92,9 +92,9 @@ public final class AdmissionLimits {
         private Builder() {}
 
         /**
-         * Sets how many replicas are copied to one broker at a time, however small they are. If not set, 20 of 64 MiB or
-         * more, or as many smaller ones as have the same bytes. Those of up to 1 MiB come with one fetch and are not counted.
-         * A throttled run has a {@linkplain AdmissionLimits lower default} for large replicas.
+         * Sets how many replicas are copied to one broker at a time, however small they are. If not set, 20 of 64 MiB or more, or as many
+         * smaller ones as add up to the same size. Those of up to 1 MiB need only one fetch and are not counted. A throttled run has a
+         * {@linkplain AdmissionLimits lower default} for large replicas.
          *
          * @param replicas 1 or more
          * @return this builder
@@ -121,8 +121,8 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many partitions of the whole cluster are reassigned at a time, however small they are. If not set, 500 larger
-         * than 1 MiB, and 2,000 in all: brokers and controller have less to do when many small ones go together.
+         * Sets how many partitions of the whole cluster are reassigned at a time, however small they are. If not set, 500 larger than 1
+         * MiB, and 2,000 in all: brokers and controller have less to do when many small ones are batched.
          *
          * @param partitions 1 or more
          * @return this builder
@@ -136,8 +136,7 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many bytes are on their way to one broker at a time. One partition is always let through, however large.
-         * If not set, no limit but the slots.
+         * Limits the bytes in flight to one broker. One partition is always admitted, however large. If not set, only count limits apply.
          *
          * @param bytes 1 or more
          * @return this builder
@@ -153,7 +152,7 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many reassignments are started in a second, for partitions so small that slots do not slow them down.
+         * Sets how many reassignments are started in a second, for partitions so small that the concurrency limits do not slow them down.
          * If not set, 1,000.
          *
          * @param starts 1 or more
@@ -177,7 +176,7 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets which come first. If not set, {@link Order#SMALL_FIRST}.
+         * Sets the order of moves. If not set, {@link Order#SMALL_FIRST}.
          *
          * @param first the order
          * @return this builder

@@ -37,28 +37,28 @@ public final class DurabilityExecution implements AutoCloseable {
     }
 
     /**
-     * Returns how far replicas are that are being moved: bytes, rate, and the time that is left.
+     * Returns the progress of the replica moves: bytes, rate and remaining time.
      *
-     * @return as it was last seen; empty before the first step that moves any
+     * @return the progress at the last poll; empty before the first step that moves replicas
      */
     public Optional<ReassignmentProgress> moving() {
         return run.moving();
     }
 
     /**
-     * Asks the run to stop where the cluster is consistent: reassignments that it has in flight are cancelled, so those
-     * partitions have the replicas that they had before; what was finished stays. A partition whose original replicas are
-     * all out of sync is not cancelled, because it would have no leader; it continues in Kafka. Returns at once; {@link
-     * #await} tells when it is done. Does nothing after the end.
+     * Asks the run to stop in a consistent state: reassignments that it has in flight are cancelled, so those partitions have the replicas
+     * that they had before; what was finished stays. A partition whose original replicas are all out of sync is not cancelled, because it
+     * would have no leader; it continues in Kafka. Returns at once; use {@link #await} to wait for the stop. Does nothing if the run has
+     * ended.
      */
     public void cancel() {
         run.stop(RunControl.Stop.ABANDON);
     }
 
     /**
-     * Waits for the end.
+     * Waits for the run to end.
      *
-     * @param timeout for how long
+     * @param timeout the maximum time to wait
      * @return the result, whether the run succeeded or not
      * @throws StillRunningException if it has not ended yet; it continues
      * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
@@ -73,8 +73,8 @@ public final class DurabilityExecution implements AutoCloseable {
     }
 
     /**
-     * Lets go of a run that has not ended: what is in flight continues in Kafka, no further step is begun. Planning and
-     * running again finishes the rest. Returns when the journal is free, as {@link ReassignmentExecution#close} does. Does nothing after the end.
+     * Detaches from an unfinished run: moves in flight continue in Kafka, and no further step starts. Planning and running again finishes
+     * the rest. Returns when the journal is free, as {@link ReassignmentExecution#close} does. Does nothing if the run has ended.
      */
     @Override
     public void close() {

@@ -32,7 +32,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Makes a cluster durable, by a plan.
+ * Executes durability plans.
  *
  * <pre>{@code
  * DurabilityExecutor durability = DurabilityExecutor.builder(quorate)
@@ -44,10 +44,10 @@ import org.apache.kafka.common.TopicPartition;
  * }
  * }</pre>
  *
- * <p>Replicas are moved as by {@link ReassignmentExecutor}: with limits, under a throttle if there is one, while the rest of the
- * cluster is healthy. Each step observes the cluster first, skips what is done, adopts what is in flight, and does the rest. So a run can
- * be ended by anything, at any moment: planning again and running the new plan finishes the job. Thread-safe. The caller
- * owns {@code Admin} and must not close it before the run has ended.
+ * <p>Replicas are moved as by {@link ReassignmentExecutor}: with limits, under a throttle if there is one, while the rest of the cluster is
+ * healthy. Each step observes the cluster first, skips what is done, adopts what is in flight, and does the rest. So a run can be
+ * interrupted at any moment: planning again and running the new plan finishes the job. Thread-safe. The caller owns {@code Admin} and must
+ * not close it before the run has ended.
  *
  * <p>Needs Kafka 2.4, and KRaft 3.9 to add controllers to the quorum (KIP-853).
  */
@@ -82,7 +82,7 @@ public final class DurabilityExecutor {
     }
 
     /**
-     * Returns a builder with the client, the time-out and the clock of a {@link Quorate}.
+     * Returns a builder with the client, the timeout and the clock of a {@link Quorate}.
      *
      * @param quorate the cluster
      * @return the builder
@@ -97,10 +97,10 @@ public final class DurabilityExecutor {
     }
 
     /**
-     * Starts to carry out a plan, in a thread of its own. Changes the cluster: replicas, the voters of the quorum, {@code
-     * min.insync.replicas}, the order of replicas, leaders.
+     * Starts a plan on a new thread. Changes the cluster: replicas, the voters of the quorum, {@code min.insync.replicas}, the order of
+     * replicas, leaders.
      *
-     * @param plan what to do
+     * @param plan the plan to execute
      * @return the handle
      * @throws PlanRejectedException if the plan has problems, has a receiver that would delete records, or {@linkplain DurabilityPlan#needsAllTopics needs} topics that are hidden
      * @throws StalePlanException if the plan is for another cluster
@@ -248,7 +248,7 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Sets how long nothing may move before a run gives up. If not set, 10 minutes.
+         * Sets how long a run may make no progress before it fails. If not set, 10 minutes.
          *
          * @param timeout more than zero
          * @return this builder
@@ -285,10 +285,10 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Sets whatever else can be set about moving replicas: the journal that lets another process restore the throttle,
-         * a time window (which holds back every step), limits, who hears of each move. If not set, the defaults of {@link ReassignmentExecutor}.
+         * Configures other settings of replica moves: the journal that lets another process restore the throttle, a time window (which
+         * holds back every step), limits, and a listener for moves. If not set, the defaults of {@link ReassignmentExecutor}.
          *
-         * @param more gets the builder of the executor that moves them
+         * @param more configures the builder of the executor that moves the replicas
          * @return this builder
          */
         public Builder replicas(Consumer<ReassignmentExecutor.Builder> more) {
@@ -300,7 +300,7 @@ public final class DurabilityExecutor {
          * Returns the executor.
          *
          * @return the executor
-         * @throws IllegalArgumentException if the throttle is below the lowest that is taken
+         * @throws IllegalArgumentException if the throttle is below the executor's minimum
          */
         public DurabilityExecutor build() {
             return new DurabilityExecutor(

@@ -30,16 +30,16 @@ public record DurabilityResult(
     public enum Outcome {
         /** Every step was done. Whether the cluster meets the policy is in the checklist. */
         COMPLETED,
-        /** It was cancelled: what was in flight went back, what was done stays, and the cluster is consistent. */
+        /** The run was cancelled: moves in flight were reverted, completed steps are kept, and the cluster is consistent. */
         CANCELLED,
         /** The handle was closed: what was in flight continues in Kafka. */
         DETACHED,
-        /** It stopped at an error; what was in flight was cancelled, where that could be done. */
+        /** The run stopped because of an error; moves in flight were cancelled where possible. */
         FAILED
     }
 
     /**
-     * Tells whether everything was done and read back.
+     * Returns whether the run completed and the cluster meets the policy.
      *
      * @return {@code true} if it completed and every line of the checklist is met
      */
@@ -68,7 +68,7 @@ public record DurabilityResult(
         return this;
     }
 
-    /** {@return the result as text for people} */
+    /** {@return the result as human-readable text} */
     @Override
     public String describe() {
         return outcome + " after " + Text.duration(took)

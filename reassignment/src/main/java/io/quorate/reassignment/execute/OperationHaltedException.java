@@ -11,10 +11,7 @@ import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An operation stopped half-way, at a place where the cluster is consistent. Planning again and running the new plan goes
- * on from there.
- */
+/** An operation stopped before its end, leaving the cluster consistent. To continue, plan again and run the new plan. */
 public final class OperationHaltedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

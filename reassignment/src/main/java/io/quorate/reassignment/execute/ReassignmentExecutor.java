@@ -177,7 +177,7 @@ public final class ReassignmentExecutor {
      * journal are adopted if this plan relies on them; the others are cancelled, and named in the result. It uses only the throttle and the
      * window of this executor; {@link #resume()} keeps those of the interrupted run.
      *
-     * @param plan what to do
+     * @param plan the plan to execute
      * @return the handle
      * @throws PlanRejectedException if the plan has problems, places replicas on brokers that are offline or would delete their records, or conflicts with
      *     another client's reassignments and is not set to wait, or if hidden topics make its goal unverifiable

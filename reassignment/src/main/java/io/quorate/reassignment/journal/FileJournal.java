@@ -19,12 +19,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A journal in a directory: a directory for each cluster, a file for each plan in it, a line for each record with a checksum. What
- * is written is forced to the disk before a step is taken. A last line that a crash has cut off is not a record, and is removed
- * by the next owner; any other damage is an error.
+ * A file-based journal, with one directory per cluster, one file per plan, and one checksummed line per record. Records are flushed to disk
+ * before each step. The next owner removes a last line that a crash has truncated; any other damage is an error.
  *
- * <p>A lock on the file {@code lock} makes one process at a time the owner of a cluster's journal; it ends with the process,
- * however that ends. The directory must be on a disk of this machine, or on a file system whose locks can be relied on.
+ * <p>A lock on the file {@code lock} makes one process at a time the owner of a cluster's journal; it is released when the process exits or
+ * is killed. The directory must be on a disk of this machine, or on a file system whose locks can be relied on.
  *
  * <p>Thread-safe. A second owner is refused.
  */
@@ -40,7 +39,7 @@ public final class FileJournal implements ReassignmentJournal {
     /**
      * Returns the journal in a directory.
      *
-     * @param directory where it is, or should be; it is created when the journal is opened
+     * @param directory the root directory; it is created when the journal is opened
      * @return the journal
      */
     public static FileJournal in(Path directory) {

@@ -4,15 +4,15 @@ package io.quorate.reassignment.journal;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** A journal could not be read or written, or holds something that is not a journal. */
+/** A journal could not be read or written, or has invalid content. */
 public final class JournalException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
     /**
      * Creates an exception.
      *
-     * @param message what was not done, what was seen, what to do
-     * @param cause what went wrong, or {@code null}
+     * @param message the failed operation, the reason and the remedy
+     * @param cause the cause, or {@code null}
      */
     public JournalException(String message, @Nullable Throwable cause) {
         super(message, cause);

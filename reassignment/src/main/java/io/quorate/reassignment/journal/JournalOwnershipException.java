@@ -4,15 +4,15 @@ package io.quorate.reassignment.journal;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody else owns the journal of this cluster. Nothing was written, and nothing may be changed on the cluster. */
+/** Another run owns the journal of this cluster. Nothing was written, and nothing may be changed on the cluster. */
 public final class JournalOwnershipException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
     /**
      * Creates an exception.
      *
-     * @param message what was not done, who the owner is as far as that is known, what to do
-     * @param cause what said so, or {@code null}
+     * @param message the failed operation, the owner if known, and the remedy
+     * @param cause the cause, or {@code null}
      */
     public JournalOwnershipException(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -9,29 +9,28 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * One entry of a journal. Everything but {@link Ended} and {@link ThrottleRestored} and {@link CordonRestored} is
- * written before it is done.
+ * One entry of a journal. All but {@link Ended}, {@link ThrottleRestored} and {@link CordonRestored} are written ahead of their action.
  *
  * <p>The JSON form is stable: fields may be added, and readers skip fields that they do not know.
  */
 public sealed interface JournalRecord {
-    /** How many partitions a record names at most. */
+    /** The maximum number of partitions in one record. */
     int MOST_MOVES = 500;
 
     /**
-     * A plan is going to be written: the first record of a plan. A second one begins the plan again, because the first was not
-     * written completely or has ended; what came before does not count any more, except for what is still owed to the cluster.
+     * The first record of a plan. A second one restarts the plan, because the first attempt was not written completely or has ended.
+     * Earlier records are then ignored, except for pending cleanup.
      *
      * @param planId the plan
      * @param clusterId the cluster that it is for
-     * @param begunAt when
+     * @param begunAt the start time
      * @param partitions how many partitions the {@link PlannedMoves} of the plan name, without amendments
      */
     record PlanBegun(String planId, String clusterId, Instant begunAt, int partitions) implements JournalRecord {}
 
     /**
-     * A part of the plan: partitions of one topic with the replicas that they had, in order, and those that they should have.
-     * Once the plan is complete, further records amend it with the moves that the run has rerouted, adopted or added.
+     * A part of the plan: partitions of one topic with their original replicas, in order, and their target replicas. Once the plan is
+     * complete, further records amend it with the moves that the run has rerouted, adopted or added.
      *
      * @param topic the topic's name
      * @param topicId its id
@@ -50,13 +49,13 @@ public sealed interface JournalRecord {
     }
 
     /**
-     * Something is going to be asked of the controller for these partitions.
+     * A request for these partitions is about to be sent to the controller.
      *
-     * @param action what
-     * @param moves the replicas before and after, as far as the one who asks knows; at least one, at most {@link #MOST_MOVES}
+     * @param action the type of request
+     * @param moves the replicas before and after, as known to the run; at least one, at most {@link #MOST_MOVES}
      */
     record Intent(Action action, List<PartitionMove> moves) implements JournalRecord {
-        /** What is asked of the controller. */
+        /** The type of request. */
         public enum Action {
             /** To reassign the partitions. */
             REASSIGN,
@@ -71,12 +70,12 @@ public sealed interface JournalRecord {
     }
 
     /**
-     * A throttle config is going to be changed, and this is what it was. A later one for the same config replaces it: others
-     * have changed it since, and that is what to go back to.
+     * The value of a throttle config before the run changes it. If another client changes the config, a later record replaces this one as
+     * the value to restore.
      *
      * @param resource the topic or the broker
      * @param key the config's key
-     * @param before what was set on that very resource; empty if nothing was, even if something else showed through
+     * @param before the value set on the resource itself; empty if there was none, even if a default applied
      */
     record ThrottlePreImage(ConfigResource resource, String key, Optional<String> before) implements JournalRecord {}
 
@@ -88,8 +87,7 @@ public sealed interface JournalRecord {
     record ThrottleRate(long bytesPerSecond) implements JournalRecord {}
 
     /**
-     * Replicas are going to be in a list of throttled replicas that have not been in it before. After a crash that is how they
-     * are told from those of somebody else.
+     * Replicas are about to be added to a throttled replica list. After a crash, this distinguishes them from other clients' entries.
      *
      * @param resource the topic
      * @param key the config's key
@@ -106,7 +104,7 @@ public sealed interface JournalRecord {
     record ThrottleWidened(ConfigResource resource, String key) implements JournalRecord {}
 
     /**
-     * A throttle config is again what it was, or is no concern of the plan any more.
+     * A throttle config has been restored, or the run is no longer responsible for it.
      *
      * @param resource the topic or the broker
      * @param key the config's key
@@ -114,25 +112,25 @@ public sealed interface JournalRecord {
     record ThrottleRestored(ConfigResource resource, String key) implements JournalRecord {}
 
     /**
-     * A broker is going to be cordoned, and this is what {@code cordoned.log.dirs} was.
+     * The value of {@code cordoned.log.dirs} before the run cordons a broker.
      *
      * @param nodeId the broker
-     * @param before what was set on that very broker; empty if nothing was
+     * @param before the value set on the broker itself; empty if there was none
      */
     record CordonPreImage(int nodeId, Optional<String> before) implements JournalRecord {}
 
     /**
-     * A broker is cordoned as it was before.
+     * A broker's original {@code cordoned.log.dirs} has been restored.
      *
      * @param nodeId the broker
      */
     record CordonRestored(int nodeId) implements JournalRecord {}
 
     /**
-     * The run goes into another phase.
+     * The run enters a new phase.
      *
-     * @param phase its name, which means something to the one who runs the plan
-     * @param at when
+     * @param phase its name, as defined by the executor
+     * @param at the timestamp
      */
     record PhaseEntered(String phase, Instant at) implements JournalRecord {}
 
@@ -140,14 +138,14 @@ public sealed interface JournalRecord {
      * The run is over. Nothing is in flight any more.
      *
      * @param outcome how it ended
-     * @param at when
+     * @param at the timestamp
      */
     record Ended(Outcome outcome, Instant at) implements JournalRecord {
         /** How a run ends. One that failed has not ended: it can be resumed. */
         public enum Outcome {
-            /** The plan was carried out. Brokers that it emptied stay cordoned, and nobody owes them another state. */
+            /** The plan was carried out. Brokers that it emptied stay cordoned, and that is not pending cleanup. */
             FINISHED,
-            /** It was called off, and what was in flight is as it was before. */
+            /** The run was cancelled, and the moves in flight were reverted. */
             CANCELLED
         }
     }

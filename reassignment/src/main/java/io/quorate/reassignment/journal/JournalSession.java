@@ -6,15 +6,14 @@ import java.util.function.Consumer;
 
 /** An open journal of one plan. Only its owner can write to it. Use it from one thread at a time. */
 public interface JournalSession extends AutoCloseable {
-    /** {@return the cluster} */
+    /** {@return the cluster id} */
     String clusterId();
 
-    /** {@return the plan} */
+    /** {@return the plan id} */
     String planId();
 
     /**
-     * Reads what is written about the plan, by earlier owners and by this one, in the order in which it was written. May be
-     * called again.
+     * Reads the plan's records in write order, including those of earlier owners. May be called repeatedly.
      *
      * @param reader gets each record
      * @throws JournalException if it cannot be read, or holds something that this version does not understand
@@ -22,12 +21,11 @@ public interface JournalSession extends AutoCloseable {
     void replay(Consumer<JournalRecord> reader);
 
     /**
-     * Writes records. They are durable when this returns: a crash of the process, and where the journal can, of the machine,
-     * does not lose them. If it throws, or the process ends in it, the first few of them may be there and the others not; never
-     * one in part, and never a later one without those before it.
+     * Appends records. Once this returns, they survive a crash of the process and, if the journal supports it, of the machine. If the call
+     * throws or the process dies during it, a prefix of the list may have been written, but never a partial record.
      *
-     * @param records what to write, in order
-     * @throws JournalOwnershipException if somebody else has become the owner: change nothing more on the cluster
+     * @param records the records, in order
+     * @throws JournalOwnershipException if another run has become the owner: change nothing more on the cluster
      * @throws JournalException if they could not be written, or it is not known whether they were: do not take the step that
      *     they announce
      */
@@ -36,18 +34,17 @@ public interface JournalSession extends AutoCloseable {
     /**
      * Writes one record, as {@link #append(List)} does.
      *
-     * @param record what to write
+     * @param record the record
      */
     default void append(JournalRecord record) {
         append(List.of(record));
     }
 
     /**
-     * Forgets all that is written about the plan, for which the caller has seen that nothing is left to do ({@link
-     * JournalState#isSettled()}). A crash in the middle leaves something that is settled, too. Nothing can be written after it.
-     * A journal that keeps everything does nothing, as this does.
+     * Deletes the plan's records. The caller must have checked {@link JournalState#isSettled()}. A crash during deletion leaves a state
+     * that is also settled. Nothing can be appended afterwards. The default does nothing, which suits a journal that keeps everything.
      *
-     * @throws JournalException if it could not be forgotten; it is in nobody's way
+     * @throws JournalException if the records could not be deleted; they block no other run
      */
     default void forget() {}
 
@@ -55,12 +52,12 @@ public interface JournalSession extends AutoCloseable {
      * Checks that this is still the owner. A run calls it before each poll and each change, so it should usually send no request. The default
      * does nothing, which suits a journal that cannot be taken from a live process.
      *
-     * @throws JournalOwnershipException if somebody else has become the owner
+     * @throws JournalOwnershipException if another run has become the owner
      * @throws JournalException if that is not known
      */
     default void requireOwnership() {}
 
-    /** Gives the ownership back. What is written stays. Does nothing the second time. */
+    /** Releases ownership and keeps the records. Idempotent. */
     @Override
     void close();
 }

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: how far a plan has come, according to its journal. The moves
- * themselves are not kept, there may be a million: read them with {@link JournalSession#replay}.
+ * Internal, public only for another package of Quorate: the state of a run, according to its journal. The moves themselves are not kept,
+ * because there may be a million: read them with {@link JournalSession#replay}.
  *
  * <p>Not thread-safe. Feed it the records of one plan in order.
  */
@@ -28,13 +28,13 @@ public final class JournalState implements Consumer<JournalRecord> {
 
     private record Config(ConfigResource resource, String key) {}
 
-    /** Creates the state of a plan about which nothing is written. */
+    /** Creates the state of a plan without records. */
     public JournalState() {}
 
     /**
-     * Reads how far a plan has come.
+     * Reads the state of a run from its journal.
      *
-     * @param session what is written about it
+     * @param session the plan's journal
      * @return the state
      */
     public static JournalState of(JournalSession session) {
@@ -44,7 +44,7 @@ public final class JournalState implements Consumer<JournalRecord> {
     }
 
     /**
-     * Takes the next record in.
+     * Applies the next record.
      *
      * @param record the record
      */
@@ -109,7 +109,7 @@ public final class JournalState implements Consumer<JournalRecord> {
         return isResumable() && !incomplete;
     }
 
-    /** {@return whether the run has begun completely, and has not ended} */
+    /** {@return whether the plan is completely written and the run has not ended} */
     public boolean isResumable() {
         return isWhole() && outcome.isEmpty();
     }
@@ -119,13 +119,13 @@ public final class JournalState implements Consumer<JournalRecord> {
         return incomplete;
     }
 
-    /** {@return the beginning of the plan: the last record of its kind; empty if nothing is written about the plan} */
+    /** {@return the latest {@code PlanBegun} record; empty if the plan has no records} */
     public Optional<JournalRecord.PlanBegun> begun() {
         return begun;
     }
 
     /**
-     * Tells whether the plan is written completely. If it is not, nothing has been changed on the cluster.
+     * Returns whether the plan is written completely. If it is not, nothing has been changed on the cluster.
      *
      * @return {@code true} if all its moves are there
      */
@@ -144,27 +144,27 @@ public final class JournalState implements Consumer<JournalRecord> {
     }
 
     /**
-     * Returns the throttle configs that may not yet be what they were.
+     * Returns the throttle configs that may still need to be restored.
      *
-     * @return what each was, in the order in which they were changed
+     * @return their original values, in the order in which they were changed
      */
     public List<JournalRecord.ThrottlePreImage> throttlesOwed() {
         return List.copyOf(throttles.values());
     }
 
     /**
-     * Returns the brokers that may not yet be cordoned as they were.
+     * Returns the cordons that may still need to be restored.
      *
-     * @return what was set on each, in the order in which they were changed
+     * @return their original values, in the order in which they were changed
      */
     public List<JournalRecord.CordonPreImage> cordonsOwed() {
         return List.copyOf(cordons.values());
     }
 
     /**
-     * Tells whether nothing is left to do: no plan was begun or it has ended, and nothing is owed.
+     * Returns whether nothing is left to do: no plan was begun or it has ended, and no cleanup is pending.
      *
-     * @return {@code true} if the plan may be forgotten
+     * @return {@code true} if the plan's records may be deleted
      */
     public boolean isSettled() {
         return (begun.isEmpty() || outcome.isPresent()) && throttles.isEmpty() && cordons.isEmpty();

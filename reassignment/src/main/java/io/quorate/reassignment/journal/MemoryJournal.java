@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A journal that lives as long as the process. After a crash nobody knows any more which replicas partitions had and what
- * the throttle was; use it for tests, and where somebody else watches.
+ * An in-memory journal. A crash loses the original replicas and throttle values, so use it for tests and supervised runs.
  *
  * <p>Thread-safe. A second owner is refused.
  */

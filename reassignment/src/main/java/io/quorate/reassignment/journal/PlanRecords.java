@@ -37,8 +37,8 @@ public final class PlanRecords {
      * @param session where to write it
      * @param plan the plan
      * @param at when the run begins
-     * @throws JournalException if it could not be written completely; {@link JournalState#isWhole()} tells
-     * @throws JournalOwnershipException if somebody else owns the journal by now
+     * @throws JournalException if it could not be written completely; see {@link JournalState#isWhole()}
+     * @throws JournalOwnershipException if another run owns the journal by now
      */
     public static void write(JournalSession session, ReassignmentPlan plan, Instant at) {
         write(session, plan, at, "");
@@ -101,7 +101,7 @@ public final class PlanRecords {
      *
      * @param session the run's journal
      * @param rates for {@link JournalState#changedRates()}
-     * @param at when
+     * @param at the timestamp
      */
     public static void writeRates(JournalSession session, String rates, Instant at) {
         session.append(new JournalRecord.PhaseEntered(RATES + rates, at));
@@ -111,7 +111,7 @@ public final class PlanRecords {
      * Notes that the run has done all that its plan can do, so that a standby does not resume it again and again.
      *
      * @param session its journal
-     * @param at when
+     * @param at the timestamp
      */
     public static void markIncomplete(JournalSession session, Instant at) {
         try {

@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A journal in a compacted Kafka topic of one partition, so that any machine can resume what another one began. Each record
- * has a key of its own, so compaction keeps all of it until the plan has ended; then tombstones are written. Who opens the
- * journal reads the whole topic: what has not ended, and what compaction has not come to yet.
+ * A journal in a compacted Kafka topic of one partition, so that any machine can resume what another one began. Each record has a key of
+ * its own, so compaction keeps all of it until the plan has ended; then tombstones are written. Opening the journal reads the whole topic:
+ * unfinished plans, and records that are not yet compacted.
  *
  * <p>The owner of a cluster's journal renews a {@linkplain Builder#lease lease} in the topic. A second process is refused as soon as it
  * sees a renewal. If the lease expires instead, it takes over, and fences the earlier owner by the epoch of its transactional producer
  * ({@code transactional.id} is {@code quorate-reassignment-} and the cluster's id). An owner that was only paused learns that before
  * its next write. Runs of releases up to c83581d have no lease, and are fenced at once. Readers see committed records only.
  *
- * <p>If the topic does not exist it is created, with a partition, three replicas or as many as there are brokers, and a
- * {@code min.insync.replicas} of one less, at least 1, and without unclean leader election. Thread-safe.
+ * <p>If the topic does not exist it is created, with one partition, three replicas or as many as there are brokers, and a {@code
+ * min.insync.replicas} of one less, at least 1, and without unclean leader election. Thread-safe.
  */
 public final class TopicJournal implements ReassignmentJournal {
     private static final String TOPIC = "__quorate_reassignment";
@@ -35,10 +35,10 @@ public final class TopicJournal implements ReassignmentJournal {
     }
 
     /**
-     * Describes a journal in a topic.
+     * Returns a builder.
      *
-     * @param clientConfig how clients reach the cluster that has the topic: {@code bootstrap.servers} and security. It may be
-     *     another cluster than the one whose partitions are reassigned.
+     * @param clientConfig the client settings for the cluster that has the topic: {@code bootstrap.servers} and security. It may be another
+     *     cluster than the one whose partitions are reassigned.
      * @return a builder
      */
     public static Builder builder(Map<String, Object> clientConfig) {
@@ -62,7 +62,7 @@ public final class TopicJournal implements ReassignmentJournal {
         return List.copyOf(plans.keySet());
     }
 
-    /** What a journal in a topic needs. */
+    /** Builds a {@link TopicJournal}. */
     public static final class Builder {
         private final Map<String, Object> clientConfig;
         private String topic = TOPIC;
@@ -79,7 +79,7 @@ public final class TopicJournal implements ReassignmentJournal {
          *
          * @param topic its name; if it exists, it must have {@code cleanup.policy=compact} and nothing else. If not set, {@code
          *     __quorate_reassignment}.
-         * @return this
+         * @return this builder
          */
         public Builder topic(String topic) {
             this.topic = Objects.requireNonNull(topic, "topic");
@@ -90,7 +90,7 @@ public final class TopicJournal implements ReassignmentJournal {
          * Sets how long each call to the brokers may take.
          *
          * @param callTimeout at least a second. If not set, 30 s.
-         * @return this
+         * @return this builder
          * @throws IllegalArgumentException if it is less than a second
          */
         public Builder callTimeout(Duration callTimeout) {
@@ -105,7 +105,7 @@ public final class TopicJournal implements ReassignmentJournal {
          * Sets how long an owner may be silent before another process takes over. {@code open} waits up to that long after a crash.
          *
          * @param duration at least 3 s. If not set, 30 s.
-         * @return this
+         * @return this builder
          */
         public Builder lease(Duration duration) {
             this.lease = Lease.checkedExpiry(duration);
@@ -113,10 +113,10 @@ public final class TopicJournal implements ReassignmentJournal {
         }
 
         /**
-         * Sets the clock by which it waits.
+         * Sets the clock used for waiting.
          *
          * @param time the clock. If not set, the system's.
-         * @return this
+         * @return this builder
          */
         public Builder time(Time time) {
             this.time = Objects.requireNonNull(time, "time");

@@ -1,7 +1,4 @@
-/**
- * Remembers what a run needs after a crash and the cluster cannot tell: the replicas that partitions had, the throttle
- * that was set before, and the step that was about to be taken.
- */
+/** Stores what a run needs after a crash and cannot read from the cluster: the original replicas and throttle, and the next step. */
 @NullMarked
 package io.quorate.reassignment.journal;
 

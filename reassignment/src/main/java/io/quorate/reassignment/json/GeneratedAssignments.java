@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * The output of {@code kafka-reassign-partitions}: {@code --generate} prints both assignments, {@code --execute} the
  * current one.
  *
- * @param current the assignment of now, which is the file for a rollback
+ * @param current the current assignment, which is the file for a rollback
  * @param proposed what the tool proposes; empty if it printed none
  */
 public record GeneratedAssignments(PartitionAssignment current, Optional<PartitionAssignment> proposed) {

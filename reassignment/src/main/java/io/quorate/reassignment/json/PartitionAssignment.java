@@ -19,12 +19,12 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which partitions have, or should have, which replicas: what the JSON of {@code kafka-reassign-partitions} says. Sorted by
- * topic and partition, and kept in arrays.
+ * A current or target replica assignment, read from the JSON of {@code kafka-reassign-partitions}. Sorted by topic and partition, and
+ * stored in arrays.
  *
- * <p>What Kafka's own parser rejects is rejected here: another version than 1, no partitions, a partition named twice, no
- * replicas, a broker named twice, another number of {@code log_dirs} than of replicas. Beyond that, what cannot be meant is
- * rejected too: a negative number, a field given twice, text after the JSON. What Kafka ignores (unknown fields) is ignored.
+ * <p>Like Kafka's parser, this rejects a version other than 1, no partitions, a partition named twice, no replicas, a broker named twice,
+ * and different numbers of {@code log_dirs} and replicas. It also rejects a negative number, a field given twice, and text after the JSON.
+ * Unknown fields are ignored, as in Kafka.
  *
  * <p>Immutable.
  */
@@ -63,10 +63,10 @@ public final class PartitionAssignment {
         this.beforeProposal = true;
     }
 
-    /** Tells how big partitions are. */
+    /** Supplies partition sizes. */
     @FunctionalInterface
     public interface Sizes {
-        /** Knows no size. */
+        /** Reports every size as unknown. */
         Sizes UNKNOWN = (topic, partition) -> ReplicaMap.UNKNOWN_SIZE;
 
         /**
@@ -83,9 +83,9 @@ public final class PartitionAssignment {
      * Reads a file in UTF-8 or UTF-16. See {@link #read(InputStream)}.
      *
      * @param file the file
-     * @return what it says
+     * @return the assignment
      * @throws IOException if it cannot be read
-     * @throws ReassignmentJsonException if it is not such JSON
+     * @throws ReassignmentJsonException if it is not valid JSON of this format
      */
     public static PartitionAssignment read(Path file) throws IOException {
         try (InputStream in = TextFile.open(file)) {
@@ -94,14 +94,14 @@ public final class PartitionAssignment {
     }
 
     /**
-     * Reads JSON, or what {@code kafka-reassign-partitions} prints around it: of the text of {@code --generate} or
-     * {@code --execute} that is the current assignment. If a proposal follows, a plan of these {@link #targets} warns of it,
-     * and is refused if it would change nothing. {@link GeneratedAssignments} reads both.
+     * Reads JSON, or the current assignment in the output of {@code kafka-reassign-partitions} with {@code --generate} or {@code
+     * --execute}. If a proposal follows, a plan of these {@link #targets} warns of it, and is refused if it would change nothing. {@link
+     * GeneratedAssignments} reads both.
      *
      * @param in UTF-8; read to its end and not closed
-     * @return what it says
+     * @return the assignment
      * @throws IOException if it cannot be read
-     * @throws ReassignmentJsonException if it is not such JSON
+     * @throws ReassignmentJsonException if it is not valid JSON of this format
      */
     public static PartitionAssignment read(InputStream in) throws IOException {
         return GeneratedAssignments.first(in);
@@ -119,7 +119,7 @@ public final class PartitionAssignment {
     /**
      * Returns the partitions with their replicas.
      *
-     * @return a view that makes each element when it is asked for; in the order of topics and partitions
+     * @return a view that creates each element on access; in the order of topics and partitions
      */
     public List<TargetReplicas> targets() {
         final class Targets extends AbstractList<TargetReplicas> implements RandomAccess {
@@ -155,11 +155,11 @@ public final class PartitionAssignment {
     }
 
     /**
-     * Takes this for the present assignment of a cluster, to plan from. Topic ids and {@code min.insync.replicas} are not
-     * known, and all replicas count as in sync. Log dirs are left out.
+     * Converts this to a cluster's current placement, for planning. Topic ids and {@code min.insync.replicas} are not known, and all
+     * replicas count as in sync. Log dirs are left out.
      *
      * @param brokers the brokers; one that holds a replica and is not among them becomes an offline broker without a rack
-     * @param sizes how big partitions are
+     * @param sizes the partition sizes
      * @return the map
      * @throws ReassignmentJsonException if a topic lacks a partition below its highest
      */

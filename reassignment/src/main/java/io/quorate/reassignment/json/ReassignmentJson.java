@@ -36,11 +36,11 @@ public final class ReassignmentJson {
     private ReassignmentJson() {}
 
     /**
-     * Writes what a plan changes. Of a plan that changes nothing that is an empty list, which Kafka's tool refuses to
-     * execute: ask {@link ReassignmentPlan#isEmpty()} first.
+     * Writes the target replicas of the partitions that a plan changes. An empty plan gives an empty list, which Kafka's tool refuses to
+     * execute, so check {@link ReassignmentPlan#isEmpty()} first.
      *
      * @param plan the plan
-     * @param out where to
+     * @param out the output stream
      * @throws IOException if it cannot be written
      */
     public static void writePlan(ReassignmentPlan plan, OutputStream out) throws IOException {
@@ -48,11 +48,10 @@ public final class ReassignmentJson {
     }
 
     /**
-     * Writes what undoes a plan: the replicas before it, in their order, of the partitions that it changes. Log dirs are
-     * left to the brokers.
+     * Writes a plan's rollback: the original replicas, in order, of the partitions that it changes. The brokers choose the log dirs.
      *
      * @param plan the plan
-     * @param out where to
+     * @param out the output stream
      * @throws IOException if it cannot be written
      */
     public static void writeRollback(ReassignmentPlan plan, OutputStream out) throws IOException {
@@ -63,7 +62,7 @@ public final class ReassignmentJson {
      * Writes the assignment of all partitions.
      *
      * @param cluster the cluster; with at least one partition
-     * @param out where to
+     * @param out the output stream
      * @throws IOException if it cannot be written
      */
     public static void writeAssignment(ReplicaMap cluster, OutputStream out) throws IOException {
@@ -81,7 +80,7 @@ public final class ReassignmentJson {
      * @param file in UTF-8 or UTF-16
      * @return the names, sorted; at least one
      * @throws IOException if it cannot be read
-     * @throws IllegalArgumentException if it is not such JSON, or names no topic or one twice
+     * @throws IllegalArgumentException if it is not valid JSON of this format, or names no topic or one twice
      */
     public static Set<String> readTopicsToMove(Path file) throws IOException {
         try (JsonParser json = JSON.createParser(TextFile.read(file))) {

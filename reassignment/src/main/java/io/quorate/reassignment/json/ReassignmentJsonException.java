@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A text is not the JSON of {@code kafka-reassign-partitions}. Its message names every place, and what belongs there. */
+/** The input is not valid {@code kafka-reassign-partitions} JSON. The message gives the locations of errors and what was expected. */
 public final class ReassignmentJsonException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
     private static final int SHOWN = 10;
@@ -25,9 +25,9 @@ public final class ReassignmentJsonException extends IllegalArgumentException {
     }
 
     /**
-     * Returns what is wrong.
+     * Returns the errors in the input.
      *
-     * @return the first problems of each kind, each with its place; more than the message shows
+     * @return the first problems of each kind, each with its location; more than the message shows
      */
     public List<String> problems() {
         return List.copyOf(problems);

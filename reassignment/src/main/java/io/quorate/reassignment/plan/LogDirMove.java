@@ -2,7 +2,7 @@
 package io.quorate.reassignment.plan;
 
 /**
- * A replica that goes from one log dir of its broker to another (KIP-113).
+ * A replica that moves from one log dir of its broker to another (KIP-113).
  *
  * @param topic the topic's name
  * @param partition the partition's number

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-/** Why a partition is changed. The first that applies. */
+/** The reason for a move. If several apply, the first is reported. */
 public enum MoveReason {
     /** The caller named the target. */
     EXPLICIT,
-    /** A replica is on a broker that goes, is replaced or is offline. */
+    /** A replica is on a broker that is decommissioned, is replaced or is offline. */
     BROKER_LEAVES,
     /** The partition gets more replicas. */
     REPLICATION_FACTOR_RAISED,
     /** The partition loses replicas. */
     REPLICATION_FACTOR_LOWERED,
-    /** Its replicas were not spread over racks as the rule asks for. */
+    /** Its replicas were not spread over racks as the rule requires. */
     RACKS,
     /** A new broker gets its share. */
     NEW_BROKER,

@@ -8,26 +8,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How far a move has come, read from the cluster and from nothing else.
+ * The status of a move, derived only from the cluster state.
  *
- * @deprecated runs tell how far each of their moves is: {@link io.quorate.reassignment.progress.MoveState}
+ * @deprecated runs report the state of each move: {@link io.quorate.reassignment.progress.MoveState}
  */
 @Deprecated
 public enum MoveStatus {
     /** The partition is as it was before the move. */
     PENDING,
-    /** The partition is being reassigned to where the move leads, no matter who started it. */
+    /** The partition is being reassigned to the move's target, by any client. */
     IN_FLIGHT,
-    /** The partition has all the replicas that the move wants; perhaps more, unless the move takes some away. */
+    /** The partition has all target replicas. It may have more, unless the move lowers the replication factor. */
     DONE,
-    /** The partition is neither as before nor as after, nor on its way: somebody else changed it. */
+    /** Another client changed the partition: it has neither the original nor the target replicas, and is not moving to the target. */
     DRIFTED;
 
     /**
-     * Tells how far a move has come.
+     * Returns the status of a move.
      *
      * @param move the move
-     * @param partition the partition as it was seen
+     * @param partition the observed partition
      * @param ongoing its ongoing reassignment, if there is one
      * @return the status; the order of replicas does not count
      */

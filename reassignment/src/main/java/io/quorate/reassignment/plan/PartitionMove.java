@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The replicas of one partition before and after.
  *
- * @param partition which
+ * @param partition the partition
  * @param from the replicas before, the preferred leader first; what a rollback would restore, order included
  * @param to the replicas after, the preferred leader first
  */
@@ -38,7 +38,7 @@ public record PartitionMove(TopicPartition partition, List<Integer> from, List<I
     }
 
     /**
-     * Returns the replicas that go.
+     * Returns the replicas that are removed.
      *
      * @return node ids in the order of {@link #from()}
      */
@@ -47,7 +47,7 @@ public record PartitionMove(TopicPartition partition, List<Integer> from, List<I
     }
 
     /**
-     * Tells whether no replica is added or removed. Kafka applies such a move at once and copies nothing.
+     * Returns whether no replica is added or removed. Kafka applies such a move at once and copies nothing.
      *
      * @return {@code true} if only the order changes, or nothing
      */

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * A broker as the planner sees it.
  *
  * @param id its node id
- * @param rack its rack, or {@code null} if it has none; brokers without a rack are a rack of their own together
+ * @param rack its rack, or {@code null} if it has none; brokers without a rack count as one shared rack
  * @param status whether it holds and receives replicas
- * @param capacity how much it can bear compared with the others, 1 for a usual one; more than 0
+ * @param capacity its relative capacity, 1 for a standard broker; more than 0
  * @param logDirs its log dirs; empty if they are not known
  */
 public record PlacementBroker(int id, @Nullable String rack, Status status, double capacity, List<LogDirRoom> logDirs) {
@@ -19,9 +19,9 @@ public record PlacementBroker(int id, @Nullable String rack, Status status, doub
     public enum Status {
         /** It is online, and may receive replicas. */
         AVAILABLE,
-        /** It is online, and keeps what it has, but does not receive: all its log dirs are cordoned, for example. */
+        /** It is online and keeps its replicas, but receives none, for example because all its log dirs are cordoned. */
         NOT_RECEIVING,
-        /** It is fenced, dead, or not registered: its replicas are not live, and it does not receive. */
+        /** It is fenced, dead, or not registered: its replicas are not live, and it receives none. */
         OFFLINE
     }
 
@@ -40,11 +40,11 @@ public record PlacementBroker(int id, @Nullable String rack, Status status, doub
     }
 
     /**
-     * Returns a usual broker that is online.
+     * Returns an online broker of standard capacity.
      *
      * @param id its node id
      * @param rack its rack, or {@code null} if it has none
-     * @return capacity 1, log dirs not known
+     * @return a broker with capacity 1 and unknown log dirs
      */
     public static PlacementBroker available(int id, @Nullable String rack) {
         return new PlacementBroker(id, rack, Status.AVAILABLE, 1, List.of());
@@ -55,7 +55,7 @@ public record PlacementBroker(int id, @Nullable String rack, Status status, doub
      *
      * @param id its node id
      * @param rack its rack, or {@code null} if it has none or none is known
-     * @return capacity 1, log dirs not known
+     * @return a broker with capacity 1 and unknown log dirs
      */
     public static PlacementBroker offline(int id, @Nullable String rack) {
         return new PlacementBroker(id, rack, Status.OFFLINE, 1, List.of());

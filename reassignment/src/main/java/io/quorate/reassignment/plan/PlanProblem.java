@@ -11,7 +11,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 /** A reason why there is no valid plan. */
 public sealed interface PlanProblem extends Finding {
     /**
-     * Returns what stands in the way and what to do about it.
+     * Describes the problem and its remedy.
      *
      * @return one or two sentences
      */
@@ -38,7 +38,7 @@ public sealed interface PlanProblem extends Finding {
      * The request names a broker that the cluster does not have, or that cannot do what is asked of it.
      *
      * @param broker the node id
-     * @param reason what was seen, and what to do
+     * @param reason the cause and the remedy
      */
     record UnusableBroker(int broker, String reason) implements PlanProblem {
         @Override
@@ -52,7 +52,7 @@ public sealed interface PlanProblem extends Finding {
      * The request names a topic or a partition that the cluster does not have.
      *
      * @param name the topic or partition
-     * @param reason what was seen, and what to do
+     * @param reason the cause and the remedy
      */
     record UnknownPartition(String name, String reason) implements PlanProblem {
         @Override
@@ -62,10 +62,10 @@ public sealed interface PlanProblem extends Finding {
     }
 
     /**
-     * There are fewer brokers that may hold replicas than a partition should have.
+     * There are fewer eligible brokers than the replication factor requires.
      *
      * @param topic the topic
-     * @param replicationFactor what its partitions should have
+     * @param replicationFactor the target replication factor
      * @param brokers how many brokers may hold them
      */
     record TooFewBrokers(String topic, int replicationFactor, int brokers) implements PlanProblem {
@@ -81,11 +81,11 @@ public sealed interface PlanProblem extends Finding {
     }
 
     /**
-     * Partitions cannot be spread over racks as {@link RackRule#STRICT} asks for.
+     * Partitions cannot be spread over racks as {@link RackRule#STRICT} requires.
      *
-     * @param partitions some of them
+     * @param partitions examples of the affected partitions
      * @param count how many there are
-     * @param reason why
+     * @param reason the cause
      */
     record RacksNotSpread(List<String> partitions, int count, String reason) implements PlanProblem {
         /** Copies the partitions. */
@@ -119,11 +119,11 @@ public sealed interface PlanProblem extends Finding {
     }
 
     /**
-     * The replication factor would not be above, or would be below, what {@code min.insync.replicas} asks for.
+     * The target replication factor is too low for the topic's {@code min.insync.replicas}.
      *
      * @param topic the topic
-     * @param replicationFactor what its partitions should have
-     * @param minInSyncReplicas what is configured
+     * @param replicationFactor the target replication factor
+     * @param minInSyncReplicas the configured value
      */
     record BelowMinIsr(String topic, int replicationFactor, int minInSyncReplicas) implements PlanProblem {
         @Override
@@ -135,10 +135,10 @@ public sealed interface PlanProblem extends Finding {
     }
 
     /**
-     * The cluster was not seen well enough to plan.
+     * Cluster state that the plan requires could not be read.
      *
-     * @param section what was not seen
-     * @param reason why, and what to do
+     * @param section the missing information
+     * @param reason the cause and the remedy
      */
     record NotSeen(String section, String reason) implements PlanProblem {
         @Override

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
  * The result of checking a plan with code that is independent of the planner.
  *
  * @param findings what is wrong with the plan, each with values; empty if all figures and rules hold
- * @param drift where the cluster is no longer what the plan was made from; empty if it still is
- * @param recomputed moves and bytes as counted again, with the lower bounds that the brokers of the plan's proof give
+ * @param drift the changes in the cluster since the plan was made; empty if there are none
+ * @param recomputed the recounted moves and bytes, with lower bounds derived from the brokers in the plan's proof
  */
 public record PlanVerification(List<String> findings, List<String> drift, MovementBound recomputed) {
     /** Copies the lists. */
@@ -21,7 +21,7 @@ public record PlanVerification(List<String> findings, List<String> drift, Moveme
     }
 
     /**
-     * Tells whether every figure and every rule held, and the cluster still is what the plan was made from.
+     * Returns whether all figures and rules are verified, and the cluster has not changed since the plan was made.
      *
      * @return {@code true} if nothing was found
      */
@@ -30,7 +30,7 @@ public record PlanVerification(List<String> findings, List<String> drift, Moveme
     }
 
     /**
-     * Returns the result as text for people.
+     * Returns the result as human-readable text.
      *
      * @return a line, or one for each thing that was found
      */

@@ -4,9 +4,9 @@ package io.quorate.reassignment.plan;
 import io.quorate.result.Finding;
 
 /**
- * Something in a plan that its reader should know.
+ * A warning to review before executing a plan.
  *
- * @param kind what it is about
+ * @param kind the category
  * @param text one or two sentences, with values and what to do
  */
 public record PlanWarning(Kind kind, String text) implements Finding {
@@ -30,7 +30,7 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         OFFLINE,
         /** Sizes or free disk space are not known. */
         SIZES,
-        /** The exact search was ended by its budget; the gap says how far the plan may be from the optimum. */
+        /** The exact search reached its step limit; the gap says how far the plan may be from the optimum. */
         BUDGET,
         /** The traffic rates are incomplete, or were not used. */
         TRAFFIC,

@@ -54,21 +54,21 @@ public final class ReassignmentRequest {
         this.traffic = builder.traffic;
     }
 
-    /** Tells partitions apart without an object for each. */
+    /** Selects partitions without allocating an object for each. */
     @FunctionalInterface
     public interface PartitionFilter {
         /**
-         * Tells whether a partition is meant.
+         * Returns whether a partition matches.
          *
          * @param topic the topic's name
          * @param partition the partition's number
-         * @return {@code true} if it is
+         * @return {@code true} if it matches
          */
         boolean matches(String topic, int partition);
     }
 
     /**
-     * What a plan may not exceed.
+     * The limits of a plan.
      *
      * @param replicasPerTopicAndBroker the most replicas of one topic that a broker may hold; empty for no limit
      * @param replicasPerBroker the most replicas that a broker may hold; empty for no limit
@@ -84,7 +84,7 @@ public final class ReassignmentRequest {
     /**
      * Returns a request with default settings.
      *
-     * @param goal what for
+     * @param goal the goal
      * @return the request
      */
     public static ReassignmentRequest of(ReassignmentGoal goal) {
@@ -94,24 +94,24 @@ public final class ReassignmentRequest {
     /**
      * Returns a builder.
      *
-     * @param goal what for
+     * @param goal the goal
      * @return the builder
      */
     public static Builder builder(ReassignmentGoal goal) {
         return new Builder(goal);
     }
 
-    /** {@return what the reassignment is for} */
+    /** {@return the goal} */
     public ReassignmentGoal goal() {
         return goal;
     }
 
-    /** {@return how much may move} */
+    /** {@return the movement policy} */
     public MovementPolicy movement() {
         return movement;
     }
 
-    /** {@return what is made even} */
+    /** {@return the quantity to balance} */
     public BalanceWeight weight() {
         return weight;
     }
@@ -132,7 +132,7 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Tells whether a topic is in scope. Partitions of others count as load, and stay where they are.
+     * Returns whether a topic is in scope. Partitions of others count as load, and stay where they are.
      *
      * @param topic its name
      * @return {@code true} if it may be changed
@@ -148,7 +148,7 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Tells whether a partition stays as it is although its topic is in scope.
+     * Returns whether a partition stays as it is although its topic is in scope.
      *
      * @param topic the topic's name
      * @param partition the partition's number
@@ -169,9 +169,9 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Returns what brokers can bear where the request says so.
+     * Returns the relative broker capacities that the request sets.
      *
-     * @return capacity by node id, 1 for a usual broker
+     * @return capacity by node id, 1 for a standard broker
      */
     public Map<Integer, Double> capacities() {
         return capacities;
@@ -197,7 +197,7 @@ public final class ReassignmentRequest {
                                 || hidden.stream().anyMatch(this::inScope)));
     }
 
-    /** {@return what a plan may not exceed} */
+    /** {@return the limits of the plan} */
     public Limits limits() {
         return limits;
     }
@@ -251,7 +251,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how much may move. If not set, what the goal says.
+         * Sets how much may move. If not set, the goal's default.
          *
          * @param policy the policy
          * @return this builder
@@ -262,7 +262,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets what is made even. If not set, {@link BalanceWeight#COUNT}, and bytes where the goal speaks of bytes.
+         * Sets the quantity to balance. If not set, {@link BalanceWeight#COUNT}, or bytes if the goal {@link ReassignmentGoal#relieves()}.
          *
          * @param balance the weight
          * @return this builder
@@ -308,7 +308,7 @@ public final class ReassignmentRequest {
         /**
          * Sets which topics may be changed. If not set, all, internal ones too.
          *
-         * @param topics tells by name
+         * @param topics a filter on topic names
          * @return this builder
          */
         public Builder topics(Predicate<String> topics) {
@@ -320,7 +320,7 @@ public final class ReassignmentRequest {
         /**
          * Sets which partitions stay as they are. If not set, none.
          *
-         * @param partitions tells by topic and number
+         * @param partitions a filter on topic name and partition number
          * @return this builder
          */
         public Builder pin(PartitionFilter partitions) {
@@ -353,9 +353,9 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets what brokers can bear compared with others. Brokers that are not named have the capacity of their
-         * {@link PlacementBroker}, usually 1. If no capacity is given here or there, shares follow the size of each
-         * broker's smallest log dir (Kafka 3.3) times their number, because Kafka fills log dirs by count.
+         * Sets the relative capacities of brokers. Brokers that are not named have the capacity of their {@link PlacementBroker}, usually
+         * 1. If no capacity is given here or there, shares follow the size of each broker's smallest log dir (Kafka 3.3) times their
+         * number, because Kafka fills log dirs by count.
          *
          * @param byBroker capacity by node id, more than 0
          * @return this builder
@@ -385,8 +385,8 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the most replicas that a broker may hold. If not set, there is no limit, and above 4,000 a warning (what the
-         * Kafka documentation advises).
+         * Sets the most replicas that a broker may hold. If not set, there is no limit, and the plan warns above 4,000 (the maximum that
+         * the Kafka documentation advises).
          *
          * @param replicas 1 or more
          * @return this builder
@@ -413,9 +413,9 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how many steps the exact search of {@link PlacementStrategy#TOTALS_ONLY} may take before it gives the best it has, with a warning. If not set, as
-         * many as the optimum needs below 200,000 replicas, and a bounded number above. A count, not a time, so that the
-         * same input gives the same plan everywhere.
+         * Sets how many steps the exact search of {@link PlacementStrategy#TOTALS_ONLY} may take before it returns its best result, with a
+         * warning. If not set, as many as the optimum needs below 200,000 replicas, and a bounded number above. This is a count, not a
+         * time, so that the same input gives the same plan everywhere.
          *
          * @param steps 0 for no exact search, or more
          * @return this builder

@@ -14,10 +14,10 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which broker holds which replica: all that the planner knows of a cluster, in compact arrays.
+ * The placement of replicas on brokers: the planner's model of a cluster, in compact arrays.
  *
- * <p>Partitions are numbered through, topic by topic; each has its replicas in consecutive slots, the preferred leader
- * first; a slot holds the index of a broker. A million partitions of three replicas take about 40 MB, and no object each.
+ * <p>Partitions are numbered consecutively, topic by topic; each has its replicas in consecutive slots, the preferred leader first; a slot
+ * holds the index of a broker. A million partitions of three replicas take about 40 MB, with no object per partition.
  *
  * <p>Immutable.
  */
@@ -89,21 +89,20 @@ public final class ReplicaMap {
     }
 
     /**
-     * Returns what was seen of a cluster, as the planner needs it: a broker is offline if it is fenced, and receives
-     * nothing if all its log dirs are cordoned or failed, or were asked for and not seen; a partition that is being
-     * reassigned counts as what it will be. Whether enough was seen for a certain request is what
-     * {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks.
+     * Converts an observed state for the planner: a broker is offline if it is fenced, and receives nothing if all its log dirs are
+     * cordoned or failed, or were requested but unreadable; a partition that is being reassigned counts with its target replicas. {@link
+     * ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks whether the state suffices for a request.
      *
-     * @param state what was seen
+     * @param state the observed state
      * @return the map
-     * @throws IllegalArgumentException if the brokers or the topics were not seen at all
+     * @throws IllegalArgumentException if the brokers or the topics could not be read at all
      */
     public static ReplicaMap of(ClusterState state) {
         return ClusterReading.map(state);
     }
 
     /**
-     * Returns the brokers, those that hold nothing too.
+     * Returns the brokers, including those without replicas.
      *
      * @return in ascending order of their node ids; the position is the index that slots hold
      */
@@ -206,7 +205,7 @@ public final class ReplicaMap {
     }
 
     /**
-     * Tells whether a replica was in the ISR.
+     * Returns whether a replica was in the ISR.
      *
      * @param slot the slot
      * @return {@code true} if it was in sync, or nothing is known
@@ -216,17 +215,17 @@ public final class ReplicaMap {
     }
 
     /**
-     * Returns in which log dir a replica is.
+     * Returns the log dir of a replica.
      *
      * @param slot the slot
-     * @return its place among {@link PlacementBroker#logDirs()} of its broker, or -1 where that is not known
+     * @return its index in {@link PlacementBroker#logDirs()} of its broker, or -1 where that is not known
      */
     public int logDirAt(int slot) {
         return logDirs == null ? -1 : Math.max(-1, logDirs[slot] - 1);
     }
 
     /**
-     * Tells whether a replica is offline because its log dir has failed, while its broker runs.
+     * Returns whether a replica is offline because its log dir has failed, while its broker runs.
      *
      * @param slot the slot
      * @return {@code true} if it is
@@ -260,7 +259,7 @@ public final class ReplicaMap {
     }
 
     /**
-     * Returns what every broker bears.
+     * Returns the load of every broker.
      *
      * @return in the order of {@link #brokers()}
      */

@@ -102,7 +102,7 @@ public final class ReplicaMapBuilder {
     }
 
     /**
-     * Says that a replica of the partition that was added last is not in the ISR. If not called, all are.
+     * Marks a replica of the last added partition as out of sync. By default, all replicas are in the ISR.
      *
      * @param position its position among the replicas, from 0
      * @return this builder
@@ -113,11 +113,10 @@ public final class ReplicaMapBuilder {
     }
 
     /**
-     * Says in which log dir a replica of the partition that was added last is. If not called, that is not known, which matters
-     * only for brokers with several.
+     * Sets the log dir of a replica of the last added partition. By default it is unknown, which matters only for brokers with several.
      *
      * @param position its position among the replicas, from 0
-     * @param place the place of the log dir among those of its broker, from 0
+     * @param place the index of the log dir among those of its broker, from 0
      * @return this builder
      * @throws IllegalArgumentException if the broker has no such log dir
      */
@@ -134,7 +133,7 @@ public final class ReplicaMapBuilder {
     }
 
     /**
-     * Says that a replica of the partition that was added last is in a log dir that has failed, and so out of sync.
+     * Marks a replica of the last added partition as being in a failed log dir, and therefore out of sync.
      *
      * @param position its position among the replicas, from 0
      * @return this builder

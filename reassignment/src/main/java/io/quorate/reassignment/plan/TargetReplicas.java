@@ -6,21 +6,21 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * The replicas that a partition should have, as the JSON of {@code kafka-reassign-partitions} says it.
+ * The target replicas of a partition, as in the JSON of {@code kafka-reassign-partitions}.
  *
  * @param topic the topic's name
  * @param partition the partition's number
  * @param replicas node ids, the preferred leader first
- * @param logDirs for each replica the log dir that it should be in, or {@link #ANY_LOG_DIR}; empty if nothing is asked for
+ * @param logDirs for each replica the log dir that it should be in, or {@link #ANY_LOG_DIR}; empty if the brokers choose
  */
 public record TargetReplicas(String topic, int partition, List<Integer> replicas, List<String> logDirs) {
-    /** What the JSON calls a replica whose log dir the broker chooses. */
+    /** The log dir value that lets the broker choose. */
     public static final String ANY_LOG_DIR = "any";
 
     /**
      * Copies the lists and checks them as {@code kafka-reassign-partitions} does.
      *
-     * @throws IllegalArgumentException if there is no replica, a node is named twice, or the number of log dirs is another
+     * @throws IllegalArgumentException if there is no replica, a node is named twice, or the log dir and replica counts differ
      */
     public TargetReplicas {
         replicas = List.copyOf(replicas);

@@ -2,16 +2,16 @@
 package io.quorate.reassignment.progress;
 
 /**
- * How far the copies to and from one broker have come.
+ * The progress of the copies to and from one broker.
  *
  * @param broker its node id
- * @param bytesIn what it has received
- * @param bytesInTotal what it should receive
- * @param bytesOut what it has sent as the leader of partitions
- * @param bytesOutTotal what it should send
+ * @param bytesIn the bytes received
+ * @param bytesInTotal the total bytes to receive
+ * @param bytesOut the bytes sent as a partition leader
+ * @param bytesOutTotal the total bytes to send
  */
 public record BrokerProgress(int broker, long bytesIn, long bytesInTotal, long bytesOut, long bytesOutTotal) {
-    /** {@return the share that is done; 0 to 1, of what comes in and goes out} */
+    /** {@return the completed fraction of incoming and outgoing bytes, from 0 to 1} */
     public double fraction() {
         long total = bytesInTotal + bytesOutTotal;
         return total == 0 ? 1 : Math.min(1.0, (double) (bytesIn + bytesOut) / total);

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Something that happened while a durability plan was run. */
 public sealed interface DurabilityEvent {
-    /** {@return the event as text for people} */
+    /** {@return the event as human-readable text} */
     String describe();
 
     /** {@return the step that it is about} */
@@ -25,9 +25,9 @@ public sealed interface DurabilityEvent {
     }
 
     /**
-     * Which step of how many.
+     * The position of a step in its plan.
      *
-     * @param number from 1
+     * @param number the step number, starting at 1
      * @param of how many steps the plan has
      * @param step the step
      */
@@ -40,7 +40,7 @@ public sealed interface DurabilityEvent {
     /**
      * A step began.
      *
-     * @param position which step
+     * @param position the step and its position
      */
     record StepStarted(Position position) implements DurabilityEvent {
         @Override
@@ -50,10 +50,10 @@ public sealed interface DurabilityEvent {
     }
 
     /**
-     * A step went on.
+     * A step made progress.
      *
-     * @param position which step
-     * @param progress how far it is
+     * @param position the step and its position
+     * @param progress its progress
      */
     record StepAdvanced(Position position, StepProgress progress) implements DurabilityEvent {
         @Override
@@ -66,8 +66,8 @@ public sealed interface DurabilityEvent {
     /**
      * A step waits for something. If a step fails, this is the last event, and says why.
      *
-     * @param position which step
-     * @param missing what is missing
+     * @param position the step and its position
+     * @param missing the unmet conditions
      */
     record StepWaiting(Position position, List<String> missing) implements DurabilityEvent {
         /** Copies the list. */
@@ -85,7 +85,7 @@ public sealed interface DurabilityEvent {
     /**
      * A step is done.
      *
-     * @param position which step
+     * @param position the step and its position
      * @param took how long it took
      */
     record StepFinished(Position position, Duration took) implements DurabilityEvent {

@@ -5,8 +5,7 @@ package io.quorate.reassignment.progress;
 @FunctionalInterface
 public interface DurabilityListener {
     /**
-     * Takes an event. Called on the thread of the run, one event after the other, so it should return soon. What it
-     * throws is logged and changes nothing.
+     * Handles an event. Called sequentially on the run's thread, so it should return quickly. Exceptions are logged and ignored.
      *
      * @param event what happened
      */

@@ -5,26 +5,26 @@ import java.util.Locale;
 
 /** The state of a move, as it was last seen in the cluster. */
 public enum MoveState {
-    /** It is still to be made. */
+    /** The move is waiting to start. */
     PENDING(false),
     /** Kafka is copying. */
     IN_FLIGHT(false),
-    /** Somebody else is reassigning the partition; nothing is done until that has ended. */
+    /** Another client is reassigning the partition; the move waits until that has ended. */
     WAITING_FOR_OTHERS(false),
     /** The partition has the replicas of the target, in their order. */
     DONE(true),
-    /** Somebody else gave the partition replicas that are neither those of before nor on the way; it is left alone. */
+    /** Another client assigned replicas that are neither the original ones nor a step towards the target; the partition is left alone. */
     DRIFTED(true),
     /** Its topic was deleted. */
     SKIPPED_DELETED(true),
-    /** Its topic was deleted, and there is another one of the same name now. */
+    /** Its topic was deleted and recreated. */
     SKIPPED_RECREATED(true),
     /**
-     * Brokers are gone that alone could make it possible: those with the only replicas, or those that it would return to.
-     * Start them, and run the same plan again.
+     * The move needs brokers that are offline: those with the only replicas, or those that it would return to. Start them, and run the same
+     * plan again.
      */
     IMPOSSIBLE(true),
-    /** Kafka refused it for good. */
+    /** Kafka rejected the move with a permanent error. */
     REFUSED(true);
 
     private final boolean settled;
@@ -34,9 +34,9 @@ public enum MoveState {
     }
 
     /**
-     * Tells whether nothing more is done about it.
+     * Returns whether this state is final.
      *
-     * @return {@code true} if it is settled, well or not
+     * @return {@code true} if the run takes no further action on the move, whether it succeeded or not
      */
     public boolean isSettled() {
         return settled;

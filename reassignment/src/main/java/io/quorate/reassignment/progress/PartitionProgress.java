@@ -6,13 +6,13 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How far the copy of one partition has come.
+ * The progress of one partition's copy.
  *
- * @param partition which
+ * @param partition the partition
  * @param adding the brokers that it is being copied to
  * @param bytes how much was copied: the sizes of the new replicas, each at most the size of the leader
  * @param bytesTotal the size of the leader, for each new replica
- * @param sinceGrowth for how long the new replicas have not gained on the leader
+ * @param sinceGrowth the time since the new replicas last reduced their lag
  */
 public record PartitionProgress(
         TopicPartition partition, List<Integer> adding, long bytes, long bytesTotal, Duration sinceGrowth) {
@@ -21,7 +21,7 @@ public record PartitionProgress(
         adding = List.copyOf(adding);
     }
 
-    /** {@return the share that is done} */
+    /** {@return the completed fraction, from 0 to 1} */
     public double fraction() {
         return bytesTotal == 0 ? 0 : Math.min(1.0, (double) bytes / bytesTotal);
     }

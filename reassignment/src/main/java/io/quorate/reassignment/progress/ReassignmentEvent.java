@@ -11,14 +11,14 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Something that happened while a reassignment plan was run. */
 public sealed interface ReassignmentEvent {
-    /** {@return the event as text for people} */
+    /** {@return the event as human-readable text} */
     String describe();
 
     /**
-     * The run began, or took up what another process had begun.
+     * The run started or was resumed.
      *
      * @param moves how many moves the plan has
-     * @param resumed {@code true} if the journal knew the run
+     * @param resumed {@code true} if the run was found in the journal
      */
     record Started(int moves, boolean resumed) implements ReassignmentEvent {
         @Override
@@ -28,9 +28,9 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * The run went over to something else.
+     * The run entered a new phase.
      *
-     * @param phase what it is at now
+     * @param phase the new phase
      */
     record PhaseChanged(ReassignmentPhase phase) implements ReassignmentEvent {
         @Override
@@ -40,9 +40,9 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * Something was copied, or settled.
+     * Data was copied, or a move reached a final state.
      *
-     * @param progress how far the run is
+     * @param progress the run's progress
      */
     record Advanced(ReassignmentProgress progress) implements ReassignmentEvent {
         @Override
@@ -54,7 +54,7 @@ public sealed interface ReassignmentEvent {
     /**
      * Kafka was asked to reassign partitions.
      *
-     * @param moves the steps that began: the replicas of now, and those of this step
+     * @param moves the steps that started, each with the current replicas and the step's target
      */
     record MovesStarted(List<PartitionMove> moves) implements ReassignmentEvent {
         /** Copies the list. */
@@ -69,11 +69,11 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A move is settled.
+     * A move reached a final state.
      *
-     * @param partition whose
-     * @param state what has become of it
-     * @param detail what was seen, if it is not done; that it was rolled back, if the run is being cancelled; else empty
+     * @param partition the partition
+     * @param state the final state
+     * @param detail the reason, if it is not done; that it was rolled back, if the run is being cancelled; else empty
      */
     record MoveSettled(TopicPartition partition, MoveState state, String detail) implements ReassignmentEvent {
         @Override
@@ -86,9 +86,10 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * Something keeps moves from being started, the run makes no progress, or a copy falls behind. Told when it changes, and every minute for such a copy.
+     * Something keeps moves from being started, the run makes no progress, or a copy falls behind. Sent when the reasons change, and every
+     * minute for such a copy.
      *
-     * @param reasons a sentence for each; empty when nothing does any more
+     * @param reasons a sentence for each; empty when the run is no longer held up
      */
     record Holding(List<String> reasons) implements ReassignmentEvent {
         /** Copies the list. */
@@ -103,8 +104,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A broker that was to receive replicas is gone, or their log dir has failed; its moves were taken back. They go to others where the plan allows
-     * it, else they wait for the broker.
+     * A broker that was to receive replicas is offline, or their log dir has failed; its moves were cancelled. They are redirected where
+     * the plan allows it, else they wait for the broker.
      *
      * @param broker its node id
      * @param cancelled the partitions that were being copied to it
@@ -123,9 +124,9 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A partition goes to another broker than planned.
+     * A move was redirected to a different broker than planned.
      *
-     * @param move what is done now, from the replicas of before the run
+     * @param move the new move, starting from the original replicas
      * @param instead the target of the plan
      */
     record Redirected(PartitionMove move, List<Integer> instead) implements ReassignmentEvent {
@@ -143,7 +144,7 @@ public sealed interface ReassignmentEvent {
     /**
      * A partition is being copied, and its lag has not shrunk for a while.
      *
-     * @param partition how far it is
+     * @param partition the progress of the copy
      */
     record Stalled(PartitionProgress partition) implements ReassignmentEvent {
         @Override
@@ -156,10 +157,10 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A reassignment can never end: a broker is being added and removed at once (Kafka 4.3, after somebody submitted the
-     * replicas of before instead of cancelling).
+     * A reassignment can never end: a broker is being added and removed at once (Kafka 4.3, after a client submitted the original replicas
+     * instead of cancelling).
      *
-     * @param partition whose
+     * @param partition the partition
      * @param mine {@code true} if it is a partition of this plan, which is then cancelled and begun again
      */
     record WedgeFound(TopicPartition partition, boolean mine) implements ReassignmentEvent {
@@ -172,7 +173,7 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * Something happened to the throttle: somebody changed it, a broker could not be reached, or a list became too long.
+     * Something happened to the throttle: another client changed it, a broker could not be reached, or a list became too long.
      *
      * @param event what happened
      */
@@ -186,7 +187,7 @@ public sealed interface ReassignmentEvent {
     /**
      * The run has ended.
      *
-     * @param outcome in which way
+     * @param outcome the name of the outcome
      * @param took how long it took
      */
     record Ended(String outcome, Duration took) implements ReassignmentEvent {

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** The phases of a run. */
 public enum ReassignmentPhase {
-    /** It looks at the cluster and writes down what it is about to change. */
+    /** The run reads the cluster and records the planned changes in the journal. */
     PREPARING,
     /** It copies replicas. */
     MOVING,
@@ -15,11 +15,11 @@ public enum ReassignmentPhase {
     ELECTING_LEADERS,
     /** It moves replicas between the log dirs of their brokers. */
     MOVING_LOG_DIRS,
-    /** It reads back what the plan promised. */
+    /** It verifies the goal on the cluster. */
     CHECKING,
-    /** It takes back what it did. */
+    /** It rolls back its moves. */
     GOING_BACK,
-    /** It takes its throttle and its cordon away. */
+    /** It removes its throttle and its cordon. */
     CLEANING_UP,
     /** It has ended. */
     ENDED;

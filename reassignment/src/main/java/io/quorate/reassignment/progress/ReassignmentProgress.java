@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How far a run has come, as it was seen at one instant. While it moves replicas between log dirs, the figures are of those
- * moves alone, and {@code brokers} is empty.
+ * A snapshot of a run's progress. While it moves replicas between log dirs, the figures are of those moves alone, and {@code brokers} is
+ * empty.
  *
- * @param at when
- * @param phase what the run is at
- * @param moves how many moves are in which state; states without a move are left out
+ * @param at the timestamp
+ * @param phase the current phase
+ * @param moves the number of moves in each state; states without a move are left out
  * @param copied the bytes
- * @param eta how long it will still take at the present rate: the slowest broker decides; empty while no rate is known,
- *     or a copy falls behind its producers
+ * @param eta the remaining time of the slowest broker at the current rate; empty while no rate is known, or a copy falls behind its
+ *     producers
  * @param brokers the brokers that receive or send, by node id
  * @param inFlight the partitions that are being copied
  */
@@ -37,9 +37,9 @@ public record ReassignmentProgress(
     /**
      * How much was copied.
      *
-     * @param bytes what was copied, at most as much as there is to copy; a rollback adds what it copies back
-     * @param bytesTotal what there is to copy; grows while others write
-     * @param bytesPerSecond at which rate, smoothed
+     * @param bytes the bytes copied, capped at the total; a rollback adds what it copies back
+     * @param bytesTotal the total bytes to copy; grows while producers write
+     * @param bytesPerSecond the smoothed copy rate
      */
     public record Copied(long bytes, long bytesTotal, double bytesPerSecond) {}
 
@@ -68,9 +68,9 @@ public record ReassignmentProgress(
     }
 
     /**
-     * Returns how many moves are settled, well or not.
+     * Returns how many moves are in a final state, successful or not.
      *
-     * @return those about which nothing more is done
+     * @return 0 or more
      */
     public int settled() {
         return moves.entrySet().stream()
@@ -80,7 +80,7 @@ public record ReassignmentProgress(
     }
 
     /**
-     * Returns the share that is done.
+     * Returns the completed fraction.
      *
      * @return 0 to 1; by bytes where bytes are copied, else by moves; 1 only when every move is settled
      */
@@ -94,7 +94,7 @@ public record ReassignmentProgress(
         return Math.min(0.999, share);
     }
 
-    /** {@return the progress as text for people} */
+    /** {@return the progress as human-readable text} */
     public String describe() {
         return phase.describe() + ": " + count(MoveState.DONE) + " of " + total()
                 + (phase == ReassignmentPhase.GOING_BACK ? " moves rolled back, " : " moves done, ")

@@ -6,8 +6,8 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plan for the people who decide about it, as text or as a page: what will move and why, and the load of each broker
- * before and after. Once it was run, also how that went: what was copied when, at which rate, and what is left to do.
+ * A report for the reviewers of a plan, as text or HTML: what will move and why, and the load of each broker before and after. The report
+ * of a run adds what was copied when, at which rate, and what is left to do.
  *
  * <p>Immutable. It reads no clock and no cluster: the same plan gives the same report.
  */
@@ -23,7 +23,7 @@ public final class ReassignmentReport {
     /**
      * Returns the report of a plan.
      *
-     * @param plan the plan, also one with problems
+     * @param plan the plan, which may have problems
      * @return the report
      */
     public static ReassignmentReport of(ReassignmentPlan plan) {
@@ -31,10 +31,10 @@ public final class ReassignmentReport {
     }
 
     /**
-     * Returns the report of a run that has ended, well or not.
+     * Returns the report of a run that has ended, successfully or not.
      *
-     * @param plan what was run
-     * @param result what became of it
+     * @param plan the executed plan
+     * @param result the run's result
      * @return the report
      */
     public static ReassignmentReport of(ReassignmentPlan plan, ReassignmentResult result) {
@@ -44,7 +44,7 @@ public final class ReassignmentReport {
     /**
      * Returns the report as text for a terminal: the verdict first, then brokers, reasons and warnings.
      *
-     * @return lines of at most some 100 characters; of more than 40 brokers only those that change most
+     * @return lines of up to about 100 characters; with more than 40 brokers, only those that change most are listed
      */
     public String describe() {
         String text = new PlanText(figures).write();
@@ -52,8 +52,7 @@ public final class ReassignmentReport {
     }
 
     /**
-     * Returns the report as a page with pictures, which needs no other file and no network. It follows the reader's choice
-     * of a light or a dark screen.
+     * Returns the report as a self-contained page with charts, which needs no network. It follows the reader's light or dark theme.
      *
      * @return HTML
      */

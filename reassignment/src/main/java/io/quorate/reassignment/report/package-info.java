@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Reassignment plans for people: as text, and as a page with pictures.
- */
+/** Reports of reassignment plans, as text and as HTML with charts. */
 @NullMarked
 package io.quorate.reassignment.report;
 

@@ -9,9 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Internal, public only for another package of Quorate: a change of one config. Lists are added to and taken from where
- * that can be, because the controller does it in one step: what somebody else adds to the list meanwhile stays (seen on
- * 3.9.2 and 4.3.1, as is the rest).
+ * Internal, public only for another package of Quorate: a change of one config. Lists use append and subtract where possible, because the
+ * controller applies them atomically, which keeps other clients' concurrent entries. The behaviour here was observed on 3.9.2 and 4.3.1.
  *
  * @param kind what to do
  * @param value the value, or the entries of a list; empty to delete
@@ -23,9 +22,9 @@ public record ConfigChange(Kind kind, String value) {
         SET,
         /** Whatever is set on the resource is deleted. */
         DELETE,
-        /** The list gets the entries that it does not have yet. {@code *} takes none. */
+        /** Adds the entries that the list lacks. Nothing can be appended to {@code *}. */
         APPEND,
-        /** The list loses the entries that it has; of one that it has twice, one. An empty list stays set. */
+        /** Removes one occurrence of each entry. An empty list stays set. */
         SUBTRACT
     }
 
@@ -39,7 +38,7 @@ public record ConfigChange(Kind kind, String value) {
         return new ConfigChange(Kind.SET, value);
     }
 
-    /** {@return a change that leaves nothing} */
+    /** {@return a change that deletes the config} */
     public static ConfigChange delete() {
         return new ConfigChange(Kind.DELETE, "");
     }
@@ -55,9 +54,9 @@ public record ConfigChange(Kind kind, String value) {
     }
 
     /**
-     * Returns a change that takes from a list.
+     * Returns a change that removes entries from a list.
      *
-     * @param entries what to take away
+     * @param entries the entries to remove
      * @return the change
      */
     public static ConfigChange subtract(Collection<String> entries) {
@@ -75,10 +74,10 @@ public record ConfigChange(Kind kind, String value) {
     }
 
     /**
-     * Returns what Kafka makes of a config.
+     * Returns the value that Kafka stores after this change.
      *
-     * @param current what is set; empty if nothing is
-     * @return what is set afterwards
+     * @param current the current value; empty if unset
+     * @return the new value
      */
     public Optional<String> appliedTo(Optional<String> current) {
         Set<String> entries = parts(current.orElse(""));

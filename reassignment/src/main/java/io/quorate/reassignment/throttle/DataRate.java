@@ -20,7 +20,7 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     /**
      * Checks the rate.
      *
-     * @throws IllegalArgumentException if it is less
+     * @throws IllegalArgumentException if it is below 1
      */
     public DataRate {
         if (bytesPerSecond < 1) {
@@ -50,12 +50,12 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     }
 
     /**
-     * Reads a rate as people write it: {@code 50MB/s}, {@code 1.5 GB/s}, {@code 64 MiB/s}, {@code 800000 B/s}. Upper and lower
-     * case are the same, so {@code Mb/s} and {@code Mbps} are bytes too, never bits. A unit is needed.
+     * Parses a rate such as {@code 50MB/s}, {@code 1.5 GB/s}, {@code 64 MiB/s}, {@code 800000 B/s}. Case is ignored, so {@code Mb/s} and
+     * {@code Mbps} are bytes too, never bits. A unit is needed.
      *
      * @param text the text
      * @return the rate
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is not a valid rate
      */
     public static DataRate parse(String text) {
         Matcher matcher = TEXT.matcher(text.strip());
@@ -75,9 +75,9 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     }
 
     /**
-     * Returns the rate for people, such as {@code 50 MB/s}.
+     * Returns the rate as text, such as {@code 50 MB/s}.
      *
-     * @return the rate in the largest decimal unit of which it has at least one, with up to two digits behind the point
+     * @return the rate in the largest decimal unit of which it has at least one, with up to two decimal places
      */
     public String describe() {
         String[] names = {"B/s", "kB/s", "MB/s", "GB/s", "TB/s"};

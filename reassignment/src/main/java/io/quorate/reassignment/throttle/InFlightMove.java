@@ -9,15 +9,14 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal, public only for another package of Quorate: a partition that is being copied or will be: who sends and who
- * receives.
+ * Internal, public only for another package of Quorate: the senders and receivers of a current or upcoming partition copy.
  *
- * @param partition which
+ * @param partition the partition
  * @param sources the brokers that have it already; any of them may lead it while it is copied
  * @param adding the brokers that get it
  */
 public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<Integer> adding) {
-    /** Copies the sets. A broker that has the partition does not get it. */
+    /** Copies the sets, and removes the sources from the receivers. */
     public InFlightMove {
         sources = Set.copyOf(sources);
         Set<Integer> receivers = new TreeSet<>(adding);
@@ -46,8 +45,8 @@ public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<I
     }
 
     /**
-     * Returns the move of a partition whose reassignment is going to be replaced by another one. Those who had the partition
-     * before the first continue sending: what the first has begun to copy is in nobody's ISR.
+     * Returns the move of a partition whose reassignment is going to be replaced by another one. The original replicas remain the senders,
+     * because the replicas that the first reassignment is adding are not in the ISR.
      *
      * @param ongoing the reassignment that it has
      * @param to the replicas that it should have instead

@@ -5,16 +5,16 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * A throttle config, or a part of one, that no ongoing reassignment needs. A crash or another tool may have left it, or
- * somebody wants it for good: only the one who runs the cluster can tell.
+ * A throttle config, or a part of one, that no ongoing reassignment needs. A crash or another tool may have left it, or it may be
+ * intentional: only the operator can decide.
  *
  * @param resource the topic or the broker; the broker {@code ""} stands for the defaults of the cluster
  * @param key the config's key
- * @param value what is set on that very resource
- * @param keep what would be left of it: the replicas that are being reassigned; empty if nothing
+ * @param value the value set on the resource itself
+ * @param keep the part that a sweep keeps: the replicas that are being reassigned; empty if none
  */
 public record LeftThrottle(ConfigResource resource, String key, String value, Optional<String> keep) {
-    /** {@return what it is, for people; a sentence} */
+    /** {@return a one-sentence description} */
     public String describe() {
         String what = Texts.name(resource) + " has " + key + "=" + Texts.shortened(value);
         if (keep.isPresent()) {

@@ -7,24 +7,24 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Something that happened to the throttle of a run. */
 public sealed interface ThrottleEvent {
-    /** {@return the event for people; a sentence} */
+    /** {@return a one-sentence description} */
     String describe();
 
     /**
-     * Tells whether somebody should look at it.
+     * Returns whether the event needs an operator's attention.
      *
-     * @return {@code true} for what is worth a warning
+     * @return {@code true} for a warning
      */
     default boolean isWarning() {
         return false;
     }
 
     /**
-     * Somebody changed a throttle config while the lease held it, and the lease set it again.
+     * Another client changed a throttle config during the run, and the run set it again.
      *
      * @param resource the topic or the broker
      * @param key the config's key
-     * @param found what somebody had set; empty if they had deleted it
+     * @param found the other client's value; empty if it deleted the config
      * @param times how often this has happened to this config
      */
     record Reasserted(ConfigResource resource, String key, Optional<String> found, int times) implements ThrottleEvent {
@@ -67,7 +67,7 @@ public sealed interface ThrottleEvent {
      * A config could not be read or changed. It is tried again at the next renewal at which its broker is online.
      *
      * @param resource the topic or the broker
-     * @param cause what Kafka said
+     * @param cause Kafka's error
      */
     record Failed(ConfigResource resource, String cause) implements ThrottleEvent {
         @Override
@@ -82,7 +82,7 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * A config that could not be reached before is as it should be now.
+     * A config that was unreachable now has its expected value.
      *
      * @param resource the topic or the broker
      */
@@ -94,11 +94,11 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * A config was not restored because somebody else has set it since; theirs was kept.
+     * A config was not restored because another client has changed it since; that value was kept.
      *
      * @param resource the topic or the broker
      * @param key the config's key
-     * @param found what they set; empty if they deleted it
+     * @param found the other client's value; empty if it deleted the config
      */
     record LeftToOthers(ConfigResource resource, String key, Optional<String> found) implements ThrottleEvent {
         @Override

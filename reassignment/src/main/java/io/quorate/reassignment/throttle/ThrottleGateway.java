@@ -38,8 +38,8 @@ public interface ThrottleGateway {
     /**
      * What was read.
      *
-     * @param found for each resource that was read, the values of the keys above that are set on that very resource; what the
-     *     cluster's defaults or a broker's file say is not in it
+     * @param found for each resource that was read, the values of the keys above that are set on the resource itself, without cluster
+     *     defaults or static broker configs
      * @param failed what could not be read, and why
      */
     record Reading(Map<ConfigResource, Map<String, String>> found, Map<ConfigResource, KafkaException> failed) {
@@ -62,7 +62,7 @@ public interface ThrottleGateway {
      * Reads throttle configs.
      *
      * @param resources topics and brokers; the broker {@code ""} stands for the defaults of the cluster
-     * @return what each says; one that does not answer does not keep the others from it
+     * @return the values of each resource; a failure of one does not affect the others
      */
     Reading read(Collection<ConfigResource> resources);
 
@@ -87,11 +87,11 @@ public interface ThrottleGateway {
     }
 
     /**
-     * Returns the configs of a cluster.
+     * Returns a gateway to a cluster.
      *
      * @param admin a client of the cluster, which the caller closes
-     * @param callTimeout for each call; a broker that is down costs as much
-     * @return the configs
+     * @param callTimeout the timeout of each call; a call to a broker that is down takes this long
+     * @return the gateway
      */
     static ThrottleGateway using(Admin admin, Duration callTimeout) {
         return new AdminThrottleGateway(admin, callTimeout);

@@ -42,7 +42,7 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <pre>{@code
  * ThrottleJanitor janitor = ThrottleJanitor.using(admin);
- * janitor.restore(journal).values().forEach(ThrottleStatus::requireSuccess); // what our own runs owe
+ * janitor.restore(journal).values().forEach(ThrottleStatus::requireSuccess); // pending cleanup of earlier runs
  * ThrottleReport report = janitor.observe();
  * LOGGER.info("Left behind:\n{}", report.describe());
  * janitor.sweep(report.left()).requireSuccess(); // or a part of it
@@ -81,7 +81,7 @@ public final class ThrottleJanitor {
      * Returns a janitor.
      *
      * @param admin a client of the cluster, which the caller closes
-     * @param callTimeout for each call
+     * @param callTimeout the timeout of each call
      * @return the janitor
      */
     public static ThrottleJanitor using(Admin admin, Duration callTimeout) {
@@ -102,8 +102,7 @@ public final class ThrottleJanitor {
      * Looks for throttles that no ongoing reassignment needs. Changes nothing. Brokers that are offline are not asked; they are
      * gaps in the report, and so are topics that the principal may not describe.
      *
-     * @return what was found; nothing is called left behind if reassignments or claims could not be read, or nodes
-     *     are claimed
+     * @return the report; it lists no throttles if reassignments or claims could not be read, or nodes are claimed
      * @throws io.quorate.observe.ClusterObservationException if the cluster does not answer at all
      */
     public ThrottleReport observe() {
@@ -170,11 +169,11 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Removes throttles. Looks again first: one that has another value by now, or is needed by now, is left alone. Of a list of
-     * replicas that is needed in part, that part stays.
+     * Removes throttles after reading them again. One that has changed or is now needed is left alone. If part of a replica list is needed,
+     * that part is kept.
      *
      * @param agreed what to remove, from a {@link #observe() report}
-     * @return what is gone and what is not
+     * @return the throttles that were removed and those that were kept
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */
     public ThrottleSweep sweep(Collection<LeftThrottle> agreed) {
@@ -243,11 +242,11 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Restores what runs of ours changed and did not restore, because their process ended or a broker was down. What they have
-     * in flight is not throttled any more; to continue with a plan, resume it instead.
+     * Restores the throttle configs that journaled runs left behind because their process ended or a broker was down. Their moves in flight
+     * are then unthrottled; to continue a plan, resume it instead.
      *
-     * @param journal where the runs wrote what was there before
-     * @return by plan, how far it came; nothing if nothing is owed
+     * @param journal the journal with the original values
+     * @return the status by plan id; empty if no cleanup is pending
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if a run is alive; nothing was changed
      */
     public Map<String, ThrottleStatus> restore(ReassignmentJournal journal) {

@@ -23,17 +23,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: a replication throttle that is set for the length of a run.
- * What the throttle configs were before is written to a journal before the first change, and restored at the end:
- * values that others had set come back, values that nobody had set are deleted, entries that others add or remove
- * meanwhile stay as they made them.
+ * Internal, public only for another package of Quorate: a replication throttle that is set for the length of a run. The original throttle
+ * configs are written to a journal before the first change, and restored at the end: values that others had set come back, values that
+ * nobody had set are deleted, entries that others add or remove meanwhile stay as they made them.
  *
  * <p>Only configs of the topics and brokers themselves are changed. A default for the whole cluster (broker {@code ""}) stays
  * as it is; it does not count while the lease holds a rate on a broker, and counts again afterwards.
  *
- * <p>Entries are added to a list of replicas and taken from it by the controller, one by one, so that what others add in the
- * same moment stays. Two things cannot be done so: a list that becomes {@code *}, or stops being it, is written as a whole;
- * and a list that nobody had set before is deleted at the end. What somebody adds between our last look and that is lost.
+ * <p>Entries are added to a list of replicas and taken from it by the controller, one by one, so that what others add in the same moment
+ * stays. There are two exceptions: a list that becomes {@code *}, or stops being it, is written as a whole; and a list that nobody had set
+ * before is deleted at the end. Entries that another client adds between the last read and that write are lost.
  *
  * <p>Thread-safe: calls wait for each other, and for the cluster.
  */
@@ -65,12 +64,12 @@ public final class ThrottleLease {
     }
 
     /**
-     * Prepares a lease. Changes nothing yet. If the journal tells of an earlier lease of the same plan that was not released,
-     * this one continues where that one ended, with its pre-images.
+     * Prepares a lease. Changes nothing yet. If the journal records an earlier lease of the same plan that was not released, this one
+     * continues where that one ended, with its pre-images.
      *
      * @param gateway the configs of the cluster
      * @param journal where the pre-images are written
-     * @param rate how much each broker may send, and how much receive
+     * @param rate how much each broker may send and receive
      * @return a builder
      */
     public static Builder builder(ThrottleGateway gateway, JournalSession journal, DataRate rate) {
@@ -82,24 +81,23 @@ public final class ThrottleLease {
      * every {@link io.quorate.reassignment.journal.ReassignmentJournal#unfinished unfinished} plan.
      *
      * @param gateway the configs of the cluster
-     * @param journal what is written about the plan
+     * @param journal the plan's journal
      * @param onlineBrokers the brokers that are alive
-     * @return how far it came, as {@link #release} says
+     * @return the status, as for {@link #release}
      */
     public static ThrottleStatus restore(ThrottleGateway gateway, JournalSession journal, Set<Integer> onlineBrokers) {
         return builder(gateway, journal, LOWEST).build().release(onlineBrokers);
     }
 
     /**
-     * Makes the throttle fit what is copied: lists the replicas of these moves and no others of ours, sets the rate on their
-     * brokers, and sets again what somebody has reverted. Call it with what is in flight and what is going to be submitted next
-     * before you submit, and at each poll.
+     * Updates the throttle: lists the replicas of these moves, drops the lease's other entries, sets the rate on their brokers, and
+     * reapplies values that another client reverted. Call it before submitting moves, and at each poll.
      *
-     * @param moves all that is in flight or is going to be
+     * @param moves all moves that are in flight or about to be submitted
      * @param onlineBrokers the brokers that are alive; the others are not asked, and are set when they are back
-     * @return how it stands; do not submit a move that it does not {@link ThrottleStatus#covers cover}
-     * @throws JournalException if the pre-image could not be written; what it belongs to was not changed
-     * @throws JournalOwnershipException if somebody else owns the journal by now; nothing was changed
+     * @return the throttle status; do not submit a move that it does not {@link ThrottleStatus#covers cover}
+     * @throws JournalException if the pre-image could not be written; its config was not changed
+     * @throws JournalOwnershipException if another run owns the journal by now; nothing was changed
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */
     @CanIgnoreReturnValue
@@ -111,13 +109,13 @@ public final class ThrottleLease {
     }
 
     /**
-     * Makes the throttle fit what is moved between log dirs of brokers, as {@link #renew(Collection, Set)} does for what is
-     * copied between brokers: each gets the rate for that, too ({@code replica.alter.log.dirs.io.max.bytes.per.second}).
+     * Throttles moves between log dirs, as {@link #renew(Collection, Set)} does for copies between brokers. Each broker gets the lease's
+     * rate as {@code replica.alter.log.dirs.io.max.bytes.per.second}.
      *
      * @param brokers those that are going to move replicas between their log dirs
      * @param onlineBrokers the brokers that are alive
-     * @return how it stands; begin nothing on brokers that are missing
-     * @throws JournalException if the pre-image could not be written; what it belongs to was not changed
+     * @return the throttle status; begin nothing on brokers that are missing
+     * @throws JournalException if the pre-image could not be written; its config was not changed
      */
     @CanIgnoreReturnValue
     public synchronized ThrottleStatus renewLogDirs(Collection<Integer> brokers, Set<Integer> onlineBrokers) {
@@ -213,8 +211,8 @@ public final class ThrottleLease {
     /**
      * Changes the rate, at once on all brokers that have it. Brokers that cannot be reached get it at a later renewal.
      *
-     * @param rate how much each broker may send, and how much receive
-     * @return how it stands
+     * @param rate how much each broker may send and receive
+     * @return the throttle status
      * @throws IllegalArgumentException if it is lower than the lowest rate
      * @throws JournalException if the rate could not be written to the journal; it was not changed
      */
@@ -230,19 +228,19 @@ public final class ThrottleLease {
                         && online.contains(Integer.valueOf(resource.name())));
     }
 
-    /** {@return the rate: how much each broker may send, and how much receive} */
+    /** {@return the rate: how much each broker may send and receive} */
     public synchronized DataRate rate() {
         return rates.current();
     }
 
     /**
-     * Restores everything that the lease changed. What cannot be reached, such as a broker that is down, stays in the journal as
-     * owed: call this again when it is back, or {@link #restore} in another process. Kafka applies a restored rate at once.
+     * Restores everything that the lease changed. What cannot be reached, such as a broker that is down, stays in the journal as pending
+     * cleanup: call this again when it is back, or {@link #restore} in another process. Kafka applies a restored rate at once.
      *
      * <p>After a release that is complete, {@link #renew} takes a new lease.
      *
      * @param onlineBrokers the brokers that are alive; the others are not asked
-     * @return what is still owed, if anything
+     * @return the pending cleanup, if any
      */
     public synchronized ThrottleStatus release(Set<Integer> onlineBrokers) {
         moves = List.of();
@@ -284,7 +282,7 @@ public final class ThrottleLease {
         return rate;
     }
 
-    /** What a lease needs. */
+    /** Builds a {@link ThrottleLease}. */
     @CanIgnoreReturnValue
     public static final class Builder {
         private final ThrottleGateway gateway;
@@ -303,7 +301,7 @@ public final class ThrottleLease {
          * lets a replica catch up.
          *
          * @param rate the lowest rate. If not set, 1 MB/s.
-         * @return this
+         * @return this builder
          */
         public Builder lowestRate(DataRate rate) {
             this.lowest = rate;

@@ -18,8 +18,8 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * The throttles of a cluster that are not needed any more.
  *
- * @param left each config, topics first
- * @param gaps what could not be seen; nothing is called left there
+ * @param left the leftover configs, topics first
+ * @param gaps what could not be read; no throttles are reported for it
  */
 public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
     private static final Comparator<LeftThrottle> ORDER = Comparator.comparing(
@@ -33,7 +33,7 @@ public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
         gaps = List.copyOf(gaps);
     }
 
-    /** {@return the report for people; a line for each config, and for each gap} */
+    /** {@return the report as text, with a line for each config, and for each gap} */
     public String describe() {
         if (left.isEmpty() && gaps.isEmpty()) {
             return "No throttle was left behind.";

@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * The state of a throttle after it was set or {@linkplain ThrottleJanitor#restore restored}.
  *
- * @param missing what is not as it should be, and why: throttled replicas of topics, rates of brokers
+ * @param missing the topics and brokers whose throttle configs lack their expected values, each with the reason
  * @param events what happened, in order
  */
 public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleEvent> events)
@@ -24,7 +24,7 @@ public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleE
     }
 
     /**
-     * Tells whether everything is as it should be.
+     * Returns whether all throttle configs have their expected values.
      *
      * @return {@code true} if nothing is missing
      */
@@ -33,12 +33,12 @@ public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleE
     }
 
     /**
-     * Tells whether a partition may be copied without exceeding the rate: its topic lists the replicas, and each broker that
-     * would send or receive has the rate. A broker that is offline sends nothing.
+     * Returns whether a partition may be copied without exceeding the rate: its topic lists the replicas, and each broker that would send
+     * or receive has the rate. A broker that is offline sends nothing.
      *
-     * @param move who sends and receives
+     * @param move the senders and receivers
      * @param onlineBrokers the brokers that are alive
-     * @return {@code false} if it could run away
+     * @return {@code false} if the copy could run unthrottled
      */
     public boolean covers(InFlightMove move, Set<Integer> onlineBrokers) {
         if (missing.containsKey(

@@ -4,14 +4,14 @@ package io.quorate.reassignment.throttle;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** The brokers cannot change single configs, which a throttle needs. Nothing was changed. */
+/** The brokers do not support incremental config changes, which a throttle needs. Nothing was changed. */
 public final class ThrottleUnsupportedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
     /**
      * Creates an exception.
      *
-     * @param cause what the client said, or {@code null}
+     * @param cause the client's exception, or {@code null}
      */
     public ThrottleUnsupportedException(@Nullable Throwable cause) {
         super(

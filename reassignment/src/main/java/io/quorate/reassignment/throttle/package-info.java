@@ -1,6 +1,4 @@
-/**
- * Limits how fast replicas are copied, and finds throttles that something left behind.
- */
+/** Limits how fast replicas are copied, and finds leftover throttles. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.reassignment.throttle;
