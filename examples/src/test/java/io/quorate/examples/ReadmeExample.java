@@ -45,7 +45,7 @@ final class ReadmeExample {
         try (Quorate quorate = Quorate.connect("kafka-1:9092,kafka-2:9092")) {
             System.out.println(quorate.health().describe()); // healthy, or what is wrong and what to do
             quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets, access rules
-            quorate.topics().apply(policies, Mode.CREATE_MISSING).requireSuccess();
+            quorate.topics().require(policies, Mode.CREATE_MISSING, Duration.ofMinutes(1));
         }
         // README entry end
     }
