@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * try (Quorate quorate = Quorate.connect("kafka-1:9092")) {
  *     System.out.println(quorate.health().describe());   // is it healthy, and if not, what to do
  *     quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets, access rules
- *     quorate.topics().apply(policies, Mode.CREATE_MISSING).requireSuccess();
+ *     quorate.topics().require(policies, Mode.CREATE_MISSING, Duration.ofMinutes(1));
  * }
  * }</pre>
  *

@@ -4,6 +4,12 @@ package io.quorate.client;
 /**
  * Settings for consumers, by purpose. You choose where a group without committed offsets starts. If you pass the cluster
  * to the builder, the group uses the new consumer protocol when the brokers support it.
+ *
+ * <pre>{@code
+ * ClientConfig billing = ConsumerPreset.zeroLoss("k1:9092", "billing-1", "billing", OffsetReset.earliest())
+ *         .build();
+ * System.out.println(billing.explain()); // each setting with its reason
+ * }</pre>
  */
 public final class ConsumerPreset {
     private static final String DEFAULT = "Kafka's default";

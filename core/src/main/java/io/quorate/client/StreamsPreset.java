@@ -6,6 +6,12 @@ import java.nio.file.Path;
 /**
  * Settings for Kafka Streams applications. Keys and class names are plain strings, so Quorate does not depend on Streams.
  * The presets target Streams 4.3; older versions log and ignore the keys that they do not know.
+ *
+ * <pre>{@code
+ * ClientConfig totals = StreamsPreset.highlyAvailable("k1:9092", "totals", "totals-1", Path.of("/data/state"))
+ *         .build();
+ * System.out.println(totals.explain()); // each setting with its reason
+ * }</pre>
  */
 public final class StreamsPreset {
     private static final String RESILIENCE = "Kafka Streams, configuring for resiliency";

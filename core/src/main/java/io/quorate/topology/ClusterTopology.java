@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * ClusterTopology topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
  *         .release("4.4.0")
+ *         .quorum(QuorumKind.DYNAMIC) // controllers can be added later
  *         .controllers(1, 2, 3)
  *         .brokers(11, 12, 13)
  *         .spreadOver("a", "b", "c")

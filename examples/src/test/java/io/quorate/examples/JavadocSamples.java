@@ -6,7 +6,10 @@ import io.quorate.availability.RestartSafety;
 import io.quorate.availability.Verdict;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.ConsumerPreset;
+import io.quorate.client.OffsetReset;
 import io.quorate.client.ProducerPreset;
+import io.quorate.client.StreamsPreset;
 import io.quorate.cluster.ClusterState;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.health.ClusterHealth;
@@ -26,6 +29,8 @@ import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.ReassignmentPlanner;
+import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicChanges;
@@ -34,6 +39,7 @@ import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
 import io.quorate.topic.apply.TopicReconciler;
 import io.quorate.topology.ClusterTopology;
+import io.quorate.topology.QuorumKind;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -125,6 +131,7 @@ final class JavadocSamples {
         // ClusterTopology begin
         ClusterTopology topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release("4.4.0")
+                .quorum(QuorumKind.DYNAMIC) // controllers can be added later
                 .controllers(1, 2, 3)
                 .brokers(11, 12, 13)
                 .spreadOver("a", "b", "c")
@@ -169,6 +176,30 @@ final class JavadocSamples {
             run.await(Duration.ofDays(3)).requireSuccess();
         }
         // DurabilityExecutor end
+    }
+
+    static void reassignmentPlanner(Quorate quorate) {
+        // ReassignmentPlanner begin
+        ReassignmentRequest request = ReassignmentRequest.of(ReassignmentGoal.addBrokers(4));
+        ReassignmentPlan plan = ReassignmentPlanner.plan(quorate.observe(), request);
+        System.out.println(plan.describe());
+        // ReassignmentPlanner end
+    }
+
+    static void consumerPreset() {
+        // ConsumerPreset begin
+        ClientConfig billing = ConsumerPreset.zeroLoss("k1:9092", "billing-1", "billing", OffsetReset.earliest())
+                .build();
+        System.out.println(billing.explain()); // each setting with its reason
+        // ConsumerPreset end
+    }
+
+    static void streamsPreset() {
+        // StreamsPreset begin
+        ClientConfig totals = StreamsPreset.highlyAvailable("k1:9092", "totals", "totals-1", Path.of("/data/state"))
+                .build();
+        System.out.println(totals.explain()); // each setting with its reason
+        // StreamsPreset end
     }
 
     static void upgrade(Quorate quorate, BrokerLifecycle nodes, UpgradeJournal journal, UpgradePlan plan) {

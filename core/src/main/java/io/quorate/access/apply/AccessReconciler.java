@@ -156,7 +156,7 @@ public final class AccessReconciler {
     }
 
     /**
-     * Reads the cluster's ACLs, quotas and users and plans what {@link #apply(AccessChanges)} would do. Changes nothing.
+     * Reads the cluster's ACLs, quotas and users and plans what {@link #applyPlan(AccessChanges)} would do. Changes nothing.
      *
      * @param policy the declared policy
      * @param mode the allowed changes

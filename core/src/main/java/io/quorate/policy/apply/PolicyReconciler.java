@@ -76,7 +76,7 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Reads the cluster and plans what {@link #apply(PolicyChanges)} would do. Changes nothing.
+     * Reads the cluster and plans what {@link #applyPlan(PolicyChanges)} would do. Changes nothing.
      *
      * @param policy the declared policy
      * @param mode the allowed changes

@@ -138,7 +138,7 @@ public final class TopicReconciler {
      * @param policies the declared topics
      * @param mode the allowed changes
      * @param consents the accepted risks, by topic
-     * @return the changes, to review and pass to {@link #apply(TopicChanges)}
+     * @return the changes, to review and pass to {@link #applyPlan(TopicChanges)}
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted

@@ -13,17 +13,17 @@ import java.util.List;
  * Reads and writes a cluster policy as YAML. The format is that of {@link TopicPolicyFile}, with additional sections:
  *
  * <pre>{@code
- * owns: [shop.*]                           # names for which this file answers, of topics, groups, users
+ * owns: [shop.*]                           # the topic, group and user names that this file manages
  * topics:
  *   - {name: shop.orders, partitions: 12}
  * access:
  *   - user: shop                           # or principal: "User:CN=shop,O=Shops"
- *     read: [shop.*, payments]             # a beginning ends with *
+ *     read: [shop.*, payments]             # a prefix ends with *
  *     write: [shop.orders]
  *     groups: [shop]
  * quotas:
  *   - {user: shop, producerByteRate: 10485760}
- * users: [shop]                            # who logs in with SCRAM; passwords are not in here
+ * users: [shop]                            # SCRAM users; passwords are not stored here
  * }</pre>
  *
  * <p>Several files can form one declaration, for example one for each team: a name has one owner, and only the owner's file may configure

@@ -24,6 +24,13 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>A pure function: the same cluster and the same request give the same plan. Thread-safe. Changes nothing in the
  * cluster.
+ * {@link io.quorate.reassignment.Reassignments} reads the cluster, calls this planner, and runs its plans.
+ *
+ * <pre>{@code
+ * ReassignmentRequest request = ReassignmentRequest.of(ReassignmentGoal.addBrokers(4));
+ * ReassignmentPlan plan = ReassignmentPlanner.plan(quorate.observe(), request);
+ * System.out.println(plan.describe());
+ * }</pre>
  */
 public final class ReassignmentPlanner {
     private ReassignmentPlanner() {}

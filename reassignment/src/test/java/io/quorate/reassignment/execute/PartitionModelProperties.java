@@ -14,7 +14,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** The judge is judged by the controller that is released (vector 27): the model completes when, and as, Kafka's class does. */
+/** Checks that the model completes a reassignment at the same point, and with the same result, as Kafka's controller class. */
 class PartitionModelProperties {
     private static final Set<Integer> ALL = Set.of(1, 2, 3, 4, 5, 6);
 

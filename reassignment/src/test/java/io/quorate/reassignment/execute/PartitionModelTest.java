@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The judge is judged: what was seen on brokers (reference e, vector 27) is what the model does. */
+/** Checks the model against behaviour that was observed on real brokers. */
 class PartitionModelTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3, 4, 5);
 

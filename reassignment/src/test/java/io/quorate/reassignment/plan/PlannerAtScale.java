@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Plans on the clusters that {@code shared/bench/Generate.java} writes, and tells moves, bounds and CPU time. Run by hand:
+ * Plans on a cluster that the CSV and JSON files in DIR describe, and prints moves, bounds and CPU time. Run by hand:
  * {@code PlannerAtScale DIR [ROUNDS] [OUT]}; with OUT it writes what a scorer reads.
  */
 public final class PlannerAtScale {

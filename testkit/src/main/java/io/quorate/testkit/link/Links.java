@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Internal, public only for another package of Quorate: proxies in front of the listeners of a cluster's nodes. One thread serves them all;
+ * Proxies in front of the listeners of a cluster's nodes. One thread serves them all;
  * a connection costs two sockets and nothing else. Peers are identified by their {@linkplain NodeAddress source address}, so one port per
  * listener serves all of them, and a link is created on first use.
  *

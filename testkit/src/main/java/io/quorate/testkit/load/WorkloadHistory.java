@@ -23,8 +23,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Internal, public only for another package of Quorate: the history of each record of a {@link Workload}. It can be saved, and verified
- * later or by a newer release.
+ * The history of each record of a {@link Workload}. It can be saved, and verified later or by a newer release.
  *
  * <pre>{@code
  * report.history().save(Path.of("target/failover.history"));

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Names the bugs of older brokers that a plan can trigger and a run cannot avoid. {@code docs/kafka-versions.md} has the evidence. */
+/** Names the bugs of older brokers that a plan can trigger and a run cannot avoid. {@code docs/testing.md} has the evidence. */
 public final class KafkaBugWarnings {
     private static final int METADATA_VERSION_4_2 = 28;
 
