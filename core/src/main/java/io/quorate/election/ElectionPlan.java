@@ -185,14 +185,15 @@ public final class ElectionPlan implements Plan {
                 .map(choice -> choice.partition().topic())
                 .distinct()
                 .filter(topic -> !consents.contains(new TopicConsent(topic, Risk.DATA_LOSS)))
-                .map(topic -> new Gap(
-                        Gap.topicSubject(topic),
-                        Gap.Kind.FAILED,
-                        Reasons.typed(
-                                "an unclean election loses the records that the new leader lacks; to accept that, pass new TopicConsent(\""
-                                        + topic + "\", Risk.DATA_LOSS)",
-                                ConsentRequiredException::new)));
+                .map(topic -> new Gap(Gap.topicSubject(topic), Gap.Kind.FAILED, missingConsent(topic)));
         return Stream.concat(problems.stream(), missing).toList();
+    }
+
+    private String missingConsent(String topic) {
+        String text =
+                "an unclean election loses the records that the new leader lacks; to accept that, pass new TopicConsent(\""
+                        + topic + "\", Risk.DATA_LOSS)";
+        return problems.isEmpty() ? Reasons.typed(text, ConsentRequiredException::new) : text;
     }
 
     private String text(Choice choice) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.List;
 
@@ -35,7 +36,7 @@ public final class DriftText {
 
     /** Why a difference stays in a mode that allows too little. */
     public static String needsMode(String needed, String actual) {
-        return "mode " + needed + " is required, but the mode is " + actual;
+        return Reasons.notAllowed("mode " + needed + " is required, but the mode is " + actual);
     }
 
     /** Whether the reason is one of {@link #needsMode}. */

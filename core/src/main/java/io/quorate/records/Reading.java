@@ -13,6 +13,7 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Reply;
+import io.quorate.internal.text.Reasons;
 import io.quorate.time.Time;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -200,7 +202,12 @@ final class Reading<K, V> {
         span.pinned = true;
         span.next = offset;
         if (offset > high) {
-            fail(span, Gap.Kind.FAILED, "offset " + offset + " is beyond the end of the log, which is " + high);
+            fail(
+                    span,
+                    Gap.Kind.FAILED,
+                    Reasons.typed(
+                            "offset " + offset + " is beyond the end of the log, which is " + high,
+                            OffsetOutOfRangeException::new));
         } else if (offset < logStart && offset < span.end) {
             deleted(span, logStart);
         }
@@ -262,8 +269,10 @@ final class Reading<K, V> {
             gap(new Gap(
                     subject(span.partition),
                     Gap.Kind.VANISHED,
-                    "offsets " + span.next + " to " + (next - 1) + " have been deleted; the log starts at "
-                            + logStart));
+                    Reasons.typed(
+                            "offsets " + span.next + " to " + (next - 1) + " have been deleted; the log starts at "
+                                    + logStart,
+                            OffsetOutOfRangeException::new)));
         }
         span.next = next;
     }

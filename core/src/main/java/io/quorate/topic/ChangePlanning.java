@@ -113,7 +113,7 @@ final class ChangePlanning {
     private Optional<String> refusal(TopicDrift drift) {
         boolean changesReplicas = mode == Mode.REASSIGN && drift instanceof TopicDrift.ReplicationFactor;
         if (!drift.isFixableOnline() && !changesReplicas) {
-            return Optional.of(drift.remedy());
+            return Optional.of(Reasons.from(drift.remedy(), drift.describe()));
         }
         if (recreated.contains(drift.topic())) {
             return Optional.of("the topic was recreated and no longer has the declared id");

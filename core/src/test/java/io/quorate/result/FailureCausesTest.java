@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.ClusterReadException;
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Reasons;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -62,5 +64,22 @@ class FailureCausesTest {
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessage("bad [hidden]")
                 .hasNoCause();
+    }
+
+    @Test
+    void aCauseRepeatsOnlyTheFirstLine() {
+        assertThatThrownBy(OperationResult.ofFailures(List.of(DOWN, DENIED))::requireSuccess)
+                .hasMessageContaining("group a")
+                .cause()
+                .hasMessage("Not done: groups of broker 2: offline");
+    }
+
+    @Test
+    void aMissingConsentDecidesOnlyIfItIsTheSoleObstacle() {
+        String consent = Reasons.typed("no consent", ConsentRequiredException::new);
+
+        assertThat(Reasons.decisive(List.of(consent))).containsExactly(consent);
+        assertThat(Reasons.decisive(List.of(consent, "open transaction"))).containsExactly("open transaction");
+        assertThat(Reasons.decisiveOfTyped(Stream.of("waits for it", consent))).containsExactly(consent);
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.Quorate;
 import io.quorate.access.AccessRole;
+import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
 import io.quorate.error.ConsentRequiredException;
@@ -422,6 +423,44 @@ class FailureCausesIT {
         assertStatus(428, () -> root.topics()
                 .applyPlan(root.topicOperations().planPartitions("orders", 3))
                 .requireSuccess());
+    }
+
+    @Test
+    void aRestoreWithoutConsentAsksForIt() {
+        root.topicOperations()
+                .create(new NewTopic("restored", 1, (short) 1).configs(Map.of("retention.ms", "3600000")));
+        var backup = root.backup();
+        set(root, "restored", "retention.ms", "-1");
+
+        assertStatus(428, () -> root.restore()
+                .apply(root.restore().plan(backup, RestoreOptions.defaults()))
+                .requireSuccess());
+    }
+
+    @Test
+    void aRefusalThatNoConsentLiftsIsABadRequest() {
+        Reassignments moves = Reassignments.of(root);
+
+        assertStatus(400, () -> root.topicDeletion()
+                .apply(root.topicDeletion().plan("__consumer_offsets"))
+                .requireSuccess());
+        assertStatus(400, () -> root.records()
+                .first(RecordQuery.text("orders").fromOffset(99), 1)
+                .requireSuccess());
+        assertStatus(
+                400,
+                () -> moves.start(
+                        moves.plan(DurabilityPolicy.builder().controllers(1).build())));
+    }
+
+    @Test
+    void theModeIsTheCauseUnlessAnotherIsMoreSpecific() {
+        assertStatus(400, () -> root.topics()
+                .apply(policy("orders", 4, 1), Mode.CREATE_MISSING)
+                .requireSuccess());
+        assertStatus(
+                404,
+                () -> root.topics().apply(policy("absent", 1, 1), Mode.VALIDATE).requireSuccess());
     }
 
     @Test

@@ -9,7 +9,9 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -114,9 +116,7 @@ class TopicsAtStartIT {
         ApplicationContextRunner drifted = application.withPropertyValues(
                 "quorate.topics.payments.partitions=12", "quorate.topics.payments.keyed=true");
 
-        drifted.run(context -> assertThat(context.getStartupFailure())
-                .rootCause()
-                .isInstanceOf(StartRefusedException.class)
+        drifted.run(context -> assertThat(refusal(context.getStartupFailure()))
                 .hasMessageContainingAll(
                         "payments",
                         "expected 12 partitions, found 6",
@@ -131,17 +131,15 @@ class TopicsAtStartIT {
     @Test
     void aMissingTopicIsToldAtOnceIfNothingMayBeCreated() {
         application.withPropertyValues("quorate.topics.nowhere.partitions=3").run(context -> assertThat(
-                        context.getStartupFailure())
-                .rootCause()
-                .isInstanceOf(UnknownTopicOrPartitionException.class)
+                        refusal(context.getStartupFailure()))
+                .hasRootCauseInstanceOf(UnknownTopicOrPartitionException.class)
                 .hasMessageContainingAll("nowhere", "does not exist", "mode create-missing"));
         application
                 .withPropertyValues(
                         "quorate.topics.nowhere.partitions=3", "quorate.topics.nowhere.replication-factor=5")
                 .run(
-                        context -> assertThat(context.getStartupFailure())
-                                .rootCause()
-                                .isInstanceOf(UnknownTopicOrPartitionException.class)
+                        context -> assertThat(refusal(context.getStartupFailure()))
+                                .hasRootCauseInstanceOf(UnknownTopicOrPartitionException.class)
                                 .hasMessageContaining(
                                         "replication factor 5 requires 5 brokers, found 3 online; start more brokers, or declare replication factor 3"));
     }
@@ -180,8 +178,7 @@ class TopicsAtStartIT {
         application
                 .withUserConfiguration(AllInOne.class)
                 .withPropertyValues("quorate.topics.one.partitions=3")
-                .run(context -> assertThat(context.getStartupFailure())
-                        .rootCause()
+                .run(context -> assertThat(refusal(context.getStartupFailure()))
                         .hasMessageContaining("expected 3 partitions, found 2"));
     }
 
@@ -219,5 +216,12 @@ class TopicsAtStartIT {
     private static void create(NewTopic topic) {
         KafkaAdmin admin = new KafkaAdmin(Map.copyOf(KAFKA.cluster().clientConfig()));
         admin.createOrModifyTopics(topic);
+    }
+
+    private static Throwable refusal(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(StartRefusedException.class::isInstance)
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -91,7 +91,8 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
         return Stream.of(
                         outdated.stream().map(reason -> Reasons.typed(reason, OutdatedPlanException::new)),
                         steps.stream().map(StepResult::describe),
-                        plan.steps(RestoreStep.Outcome.REFUSED).stream().map(RestoreStep::detail))
+                        Reasons.decisiveOfTyped(
+                                plan.steps(RestoreStep.Outcome.REFUSED).stream().map(RestoreStep::detail)))
                 .flatMap(some -> some);
     }
 }

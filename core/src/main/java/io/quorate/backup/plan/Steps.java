@@ -41,7 +41,7 @@ final class Steps {
         } else {
             String skip =
                     "; to restore the rest without it, use RestoreOptions.Builder.skipIfRefused(" + literal(item) + ")";
-            steps.add(new RestoreStep.Refused(item, reason, remedy + skip));
+            steps.add(new RestoreStep.Refused(item, reason, Reasons.concat(remedy, skip)));
         }
     }
 

@@ -145,7 +145,7 @@ final class AdminConnection implements InvocationHandler {
         return context.diagnoser()
                 .fault(FRESH, wait)
                 .filter(Diagnoser.Fault::definite)
-                .map(fault -> AdminErrors.definite(fault.text()));
+                .map(AdminErrors::definite);
     }
 
     private BootstrapCheck check(Duration limit) {

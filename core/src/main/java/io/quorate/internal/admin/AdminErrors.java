@@ -136,9 +136,9 @@ public final class AdminErrors {
     }
 
     /** What the call would have ended with: a failed login, or else a timeout. */
-    static KafkaException definite(DiagnosedGap diagnosis) {
-        String message = Reasons.from(diagnosis.addTo("Gave up connecting."), diagnosis.summary());
-        return Reasons.cause(message) instanceof AuthenticationException login
+    static KafkaException definite(Diagnoser.Fault fault) {
+        String message = fault.text().addTo("Gave up connecting.");
+        return fault.error().apply(message) instanceof AuthenticationException login
                 ? login
                 : new TimeoutException(message, new Definite());
     }

@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.internal.DiagnosedGap;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Finds out why the clients of one connection fail. Implemented above this package, which the diagnosis itself uses. */
 public interface Diagnoser {
@@ -12,7 +13,7 @@ public interface Diagnoser {
     Diagnoser NONE = (maxAge, wait) -> Optional.empty();
 
     /** What does not work. It is definite if no bootstrap server can work until somebody changes a setting. */
-    record Fault(DiagnosedGap text, boolean definite) {}
+    record Fault(DiagnosedGap text, boolean definite, Function<String, Throwable> error) {}
 
     /** Starts a diagnosis in the background unless one is running or recent. Empty if it finds nothing, or takes longer than the wait. */
     @CanIgnoreReturnValue

@@ -6,9 +6,9 @@ import io.quorate.internal.DiagnosedGap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.Diagnoser;
-import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;
+import io.quorate.observe.ConnectionProblem;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.Map;
@@ -18,6 +18,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.jspecify.annotations.Nullable;
 
 /** The diagnosis of one connection. It opens connections and logs in, so all calls that fail at about the same time share one. Thread-safe. */
@@ -47,7 +51,11 @@ public final class Diagnoses implements Diagnoser {
 
     @Override
     public Optional<Fault> fault(Duration maxAge, Duration wait) {
-        return failure(maxAge, wait).map(found -> new Fault(text(found), found.isDefinite()));
+        return failure(maxAge, wait)
+                .map(found -> new Fault(
+                        text(found),
+                        found.isDefinite(),
+                        message -> error(found.problem().orElseThrow(), message)));
     }
 
     /** For a gap that no call has explained, for example because the client could not be created. */
@@ -103,6 +111,19 @@ public final class Diagnoses implements Diagnoser {
     }
 
     private static DiagnosedGap text(ConnectionDiagnosis found) {
-        return new DiagnosedGap(Reasons.from(found.summary(), found.describe()), found.remedy());
+        return new DiagnosedGap(found.summary(), found.remedy());
+    }
+
+    /** The error with which Kafka's client reports the problem. */
+    public static Throwable error(ConnectionProblem problem, String message) {
+        return switch (problem) {
+            case INVALID_SETTINGS, UNREADABLE_TRUST_STORE, UNREADABLE_KEY_STORE -> new ConfigException(message);
+            case LOGIN_FAILED, SASL_NOT_ENABLED -> new SaslAuthenticationException(message);
+            case MECHANISM_NOT_ENABLED -> new UnsupportedSaslMechanismException(message);
+            case CERTIFICATE_EXPIRED, CERTIFICATE_FOR_OTHER_HOST, CERTIFICATE_UNTRUSTED ->
+                new SslAuthenticationException(message);
+            case TLS_MISMATCH, CLIENT_CERTIFICATE_REQUIRED -> new SslAuthenticationException(message);
+            default -> new org.apache.kafka.common.errors.TimeoutException(message);
+        };
     }
 }

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.text;
 
+import io.quorate.error.ConsentRequiredException;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +20,33 @@ import org.jspecify.annotations.Nullable;
  * cannot gain a component, so the type is weakly attached to the identity of a private copy of the string. The text
  * is never parsed. Concatenation loses the type: use {@link #from} or {@link #concat}.
  *
- * <p>Only the type is kept. A cause repeats the message that is thrown, so it cannot show what was redacted from that.
+ * <p>Only the type is kept. A cause repeats the start of the message that is thrown, so it cannot show what was redacted from that.
  */
 public final class Reasons {
     private static final Map<Key, Function<String, Throwable>> TYPES = new ConcurrentHashMap<>();
     private static final ReferenceQueue<String> COLLECTED = new ReferenceQueue<>();
 
+    private static final Function<String, Throwable> NOT_ALLOWED = PolicyViolationException::new;
+
     private Reasons() {}
+
+    /** The reason for a change that the mode leaves out. Any other type wins in {@link #from}, because it is more specific. */
+    public static String notAllowed(String text) {
+        return typed(text, NOT_ALLOWED);
+    }
+
+    /** The obstacles that decide the cause of a refusal. A missing consent counts only if there is no other obstacle. */
+    public static Stream<String> decisive(List<String> obstacles) {
+        List<String> others = obstacles.stream()
+                .filter(one -> !(cause(one) instanceof ConsentRequiredException))
+                .toList();
+        return (others.isEmpty() ? obstacles : others).stream();
+    }
+
+    /** Like {@link #decisive}, but ignores obstacles without a type, such as a step that waits for one which lacks consent. */
+    public static Stream<String> decisiveOfTyped(Stream<String> obstacles) {
+        return decisive(obstacles.filter(one -> TYPES.containsKey(new Key(one))).toList());
+    }
 
     /** The text with this type, unless it already has one. */
     public static String typed(String text, Function<String, Throwable> type) {
@@ -52,7 +75,7 @@ public final class Reasons {
     /** The text with the type of the first source that has one, unless it has its own. */
     public static String from(String text, Stream<String> sources) {
         return sources.flatMap(source -> Stream.ofNullable(TYPES.get(new Key(source))))
-                .findFirst()
+                .reduce((first, next) -> first.equals(NOT_ALLOWED) ? next : first)
                 .map(type -> typed(text, type))
                 .orElse(text);
     }
@@ -69,10 +92,12 @@ public final class Reasons {
         return from(String.join(separator, parts), parts.stream());
     }
 
-    /** The exception that the message stands for, if any. Its own message is an untyped copy, which ends the chain. */
+    /** The exception that the message stands for, if any. Its own message is an untyped copy of the first line, which ends the chain. */
     public static @Nullable Throwable cause(String message) {
         Function<String, Throwable> type = TYPES.get(new Key(message));
-        return type == null ? null : type.apply(new String(message));
+        return type == null
+                ? null
+                : type.apply(new String(message.lines().findFirst().orElse("")));
     }
 
     private static Throwable create(Class<? extends Throwable> type, String message) {

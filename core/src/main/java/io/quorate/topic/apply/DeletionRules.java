@@ -26,6 +26,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
@@ -39,7 +40,8 @@ final class DeletionRules {
     /** Why neither a topic nor its records may be deleted. */
     static Optional<String> objection(ClusterState state, String topic, UnaryOperator<String> describeMissing) {
         if (InternalTopics.contains(topic)) {
-            return Optional.of("topic " + topic + " is one of Kafka's internal topics");
+            return Optional.of(
+                    Reasons.typed("topic " + topic + " is one of Kafka's internal topics", InvalidTopicException::new));
         }
         if (state.topic(topic).isEmpty()) {
             return Optional.of(GapSubjects.hidingTopic(state, topic)

@@ -50,7 +50,7 @@ final class DeletionRun {
                 false,
                 Reasons.from(
                         "Did not delete records:\n  " + String.join("\n  ", Repeats.similar(problems)),
-                        problems.stream()));
+                        Reasons.decisive(problems)));
     }
 
     OperationResult run() {

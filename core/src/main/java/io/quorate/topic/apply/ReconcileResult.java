@@ -205,9 +205,9 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                                 .filter(one -> !one.isSuccess()
                                         && topics.test(one.step().topic()))
                                 .map(StepResult::detail),
-                        changes.leftOut().stream()
+                        Reasons.decisiveOfTyped(changes.leftOut().stream()
                                 .filter(left -> topics.test(left.drift().topic()))
-                                .map(TopicChanges.LeftOut::reason),
+                                .map(TopicChanges.LeftOut::reason)),
                         violations.stream().map(TopicDrift::describe))
                 .flatMap(some -> some);
     }

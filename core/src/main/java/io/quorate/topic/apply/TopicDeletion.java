@@ -96,7 +96,7 @@ public final class TopicDeletion {
                     false,
                     Reasons.from(
                             "Did not delete topic " + topic + ":\n  " + String.join("\n  ", problems),
-                            problems.stream()));
+                            Reasons.decisive(problems)));
         }
         try {
             new TopicEdits(calls).delete(topic, plan.topicId());

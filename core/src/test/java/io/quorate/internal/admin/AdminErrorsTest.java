@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.DiagnosedGap;
-import io.quorate.internal.text.Reasons;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -27,11 +26,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AdminErrorsTest {
     @Test
     void aDiagnosedLoginFailureIsNoTimeout() {
-        assertThat(AdminErrors.definite(
-                        new DiagnosedGap(Reasons.typed("No login.", SaslAuthenticationException::new), "Correct it.")))
+        assertThat(AdminErrors.definite(new Diagnoser.Fault(
+                        new DiagnosedGap("No login.", "Correct it."), true, SaslAuthenticationException::new)))
                 .isInstanceOf(SaslAuthenticationException.class)
                 .hasMessageContaining("Correct it.");
-        assertThat(AdminErrors.definite(new DiagnosedGap("No TLS.", "Correct it.")))
+        assertThat(AdminErrors.definite(
+                        new Diagnoser.Fault(new DiagnosedGap("No TLS.", "Correct it."), true, TimeoutException::new)))
                 .isInstanceOf(TimeoutException.class)
                 .matches(AdminErrors::isDefinite);
     }
@@ -41,7 +41,7 @@ class AdminErrorsTest {
         DiagnosedGap diagnosis = new DiagnosedGap("It does not work.", "Correct it.");
         var failures = AdminErrors.ofGroupWrite(Map.of(
                 "unsent",
-                AdminErrors.definite(diagnosis),
+                AdminErrors.definite(new Diagnoser.Fault(diagnosis, true, TimeoutException::new)),
                 "sent",
                 new TimeoutException(diagnosis.addTo("Timed out."))));
 

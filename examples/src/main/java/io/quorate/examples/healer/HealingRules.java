@@ -3,7 +3,8 @@ package io.quorate.examples.healer;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
-import io.quorate.reassignment.plan.PlanWarning;
+import io.quorate.reassignment.plan.BrokerLoad;
+import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,16 +65,32 @@ final class HealingRules {
         downSince.remove(broker);
     }
 
-    /** Returns why a person must decide. Of the warnings about sizes, those of a full disk state a percentage. */
+    /** Returns why a person must decide. */
     static Optional<String> objection(ReassignmentPlan plan, ClusterState now) {
         if (!keepsRacks(plan, now)) {
             return Optional.of("A partition would lose a rack.");
         }
-        return plan.warnings().stream()
-                .filter(warning -> warning.kind() == PlanWarning.Kind.SIZES
-                        && warning.text().contains(" %"))
-                .map(PlanWarning::text)
-                .findFirst();
+        List<BrokerLoad> before = plan.before().loads();
+        List<BrokerLoad> after = plan.after().loads();
+        for (int index = 0; index < before.size(); index++) {
+            PlacementBroker broker = plan.before().brokers().get(index);
+            if (after.get(index).bytes() - before.get(index).bytes() > room(broker)) {
+                return Optional.of("The disks of broker " + broker.id() + " would be more than 85 % full.");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The bytes that fit below 85 % of each disk, or else 1 % of its free space. Unknown sizes set no limit. */
+    private static long room(PlacementBroker broker) {
+        return broker.logDirs().stream()
+                .filter(dir -> !dir.cordoned() && dir.usableBytes().isPresent())
+                .mapToLong(dir -> {
+                    long free = dir.usableBytes().getAsLong();
+                    return Math.max(free - dir.totalBytes().orElse(free) / 100 * 15, free / 100);
+                })
+                .reduce(Long::sum)
+                .orElse(Long.MAX_VALUE);
     }
 
     private static boolean keepsRacks(ReassignmentPlan plan, ClusterState now) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /** Why a cluster cannot be made durable as it is now. A plan with a problem is not run. */
 public sealed interface DurabilityProblem extends Finding {
@@ -65,8 +66,10 @@ public sealed interface DurabilityProblem extends Finding {
 
         @Override
         public String describe() {
-            return "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size()
-                    + " online: " + new TreeSet<>(online) + ".";
+            return Reasons.typed(
+                    "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size()
+                            + " online: " + new TreeSet<>(online) + ".",
+                    InvalidReplicationFactorException::new);
         }
 
         @Override

@@ -19,7 +19,7 @@ public final class PlanRejectedException extends KafkaOperationException {
                 Reasons.from(
                         "The plan was rejected, and nothing was changed. "
                                 + String.join(" ", Repeats.similar(problems)),
-                        problems.stream()),
+                        Reasons.decisiveOfTyped(problems.stream())),
                 null);
         this.problems = new ArrayList<>(problems);
     }
