@@ -26,7 +26,7 @@ public final class UpgradeRefusedException extends KafkaOperationException {
                 Reasons.from(
                         "Cannot " + what + " (" + changed + " was changed): "
                                 + String.join(" ", Repeats.similar(reasons)),
-                        reasons.stream()),
+                        Reasons.decisive(reasons)),
                 null);
         this.reasons = new ArrayList<>(reasons);
     }

@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
+import io.quorate.upgrade.plan.internal.Victims;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,16 +29,16 @@ final class Findings {
     }
 
     void warning(PreflightCheck check, List<String> saw, String remedy) {
-        all.add(new PreflightFinding(check, Severity.WARNING, kept(saw), remedy, Optional.empty()));
+        all.add(new PreflightFinding(check, Severity.WARNING, kept(check, saw), remedy, Optional.empty()));
     }
 
     void failed(PreflightCheck check, List<String> saw, String remedy) {
         all.add(new PreflightFinding(
-                check, Severity.FAILED, kept(saw), remedy, Optional.ofNullable(overrides.get(check))));
+                check, Severity.FAILED, kept(check, saw), remedy, Optional.ofNullable(overrides.get(check))));
     }
 
     void impossible(PreflightCheck check, List<String> saw, String remedy) {
-        all.add(new PreflightFinding(check, Severity.IMPOSSIBLE, kept(saw), remedy, Optional.empty()));
+        all.add(new PreflightFinding(check, Severity.IMPOSSIBLE, kept(check, saw), remedy, Optional.empty()));
     }
 
     /** Fails if there is something to say, and passes if there is nothing. */
@@ -67,8 +68,9 @@ final class Findings {
         return words;
     }
 
-    private static List<String> kept(List<String> saw) {
-        return Text.lines(saw, KEPT, "");
+    /** Stored facts derive from the kept lines of {@code DATA_LOSS}, each of which lists all its topics. */
+    private static List<String> kept(PreflightCheck check, List<String> saw) {
+        return Victims.areNamedBy(check) && check != PreflightCheck.DATA_LOSS ? saw : Text.lines(saw, KEPT, "");
     }
 
     PreflightReport report() {

@@ -22,14 +22,16 @@ final class PlanText {
         plan.preflight().findings().forEach(found -> lines.add("  " + found.describe()));
         lines.addAll(Changes.describeScopes(plan.request()));
         for (Roll roll : plan.rolls()) {
-            lines.add("Next: " + Changes.describe(plan.request(), roll));
+            lines.add("Next: " + Changes.describe(plan, roll));
             int number = 0;
-            for (Wave wave : roll.waves()) {
+            for (Wave wave : Changes.remaining(plan, roll).waves()) {
                 number++;
                 lines.add("  " + number + ". " + wave.describe());
             }
         }
-        lines.add("Broker restarts: " + plan.rounds().describe());
+        if (!Changes.skipsNodes(plan)) {
+            lines.add("Broker restarts: " + plan.rounds().describe());
+        }
         lines.add(
                 plan.finalization().isEmpty()
                         ? "Finalize: nothing"

@@ -3,9 +3,9 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.text.Reasons;
-import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
+import io.quorate.upgrade.plan.internal.Victims;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,6 +27,8 @@ public record PreflightFinding(
      * topics only there, and the facts of its ticket are parsed from it.
      */
     static final String TOPICS = ". Topics: ";
+
+    private static final int SHOWN = 10;
 
     /** The severity of a finding. */
     public enum Severity {
@@ -66,8 +68,9 @@ public record PreflightFinding(
             // A list of things to do, so none is left out.
             return verdict + ":\n    - " + String.join("\n    - ", saw) + (remedy.isEmpty() ? "" : "\n    " + remedy);
         }
-        String found =
-                Text.clauses(saw.stream().map(PreflightFinding::shortened).toList(), 10);
+        String found = Victims.areNamedBy(check) && saw.size() > SHOWN
+                ? String.join(";\n    ", Victims.merged(saw))
+                : Text.clauses(saw, SHOWN);
         String text = verdict
                 + (found.isEmpty() ? "" : ": " + found)
                 + (remedy.isEmpty() ? "" : (found.isEmpty() || found.endsWith(".") ? " " : ". ") + remedy);
@@ -90,12 +93,5 @@ public record PreflightFinding(
     static List<String> topicsIn(String line) {
         int at = line.lastIndexOf(TOPICS);
         return at < 0 ? List.of() : List.of(line.substring(at + TOPICS.length()).split(", ", -1));
-    }
-
-    private static String shortened(String line) {
-        List<String> topics = topicsIn(line);
-        return topics.size() <= Repeats.SHORT
-                ? line
-                : line.substring(0, line.lastIndexOf(TOPICS)) + TOPICS + Text.list(topics, Repeats.SHORT);
     }
 }

@@ -30,6 +30,7 @@ import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.Victims;
 import j2html.tags.DomContent;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,11 +57,17 @@ final class PlanPage {
         int number = 0;
         for (Roll roll : plan.rolls()) {
             number++;
-            String text = Changes.describe(plan.request(), roll);
+            Roll left = Changes.remaining(plan, roll);
+            String text = Changes.describe(plan, roll);
             parts.add(section(
                             h2("Roll " + number + " of " + plan.rolls().size()),
-                            p(text + ". Orange nodes are canaries. Waves are recomputed before every stop."),
-                            div(new RollChart(roll).draw(text)).withClass("scroll"))
+                            left.waves().isEmpty()
+                                    ? p(text + ".")
+                                    : each(
+                                            p(
+                                                    text
+                                                            + ". Orange nodes are canaries. Waves are recomputed before every stop."),
+                                            div(new RollChart(left).draw(text)).withClass("scroll")))
                     .withClass("card"));
         }
         parts.add(finalization());
@@ -82,17 +89,21 @@ final class PlanPage {
     }
 
     private DomContent tiles() {
-        long waves =
-                plan.rolls().stream().mapToLong(roll -> roll.waves().size()).sum();
+        long waves = plan.rolls().stream()
+                .mapToLong(roll -> Changes.remaining(plan, roll).waves().size())
+                .sum();
         return div(
                         tile(String.valueOf(plan.nodeIds().size()), "nodes"),
                         tile(
                                 String.valueOf(plan.rolls().size()),
                                 Text.plural(plan.rolls().size(), "roll", "rolls")),
                         tile(String.valueOf(waves), "waves in total"),
-                        tile(
-                                String.valueOf(plan.rounds().predicted()),
-                                "waves of brokers, minimum " + plan.rounds().lowerBound()),
+                        Changes.skipsNodes(plan)
+                                ? each()
+                                : tile(
+                                        String.valueOf(plan.rounds().predicted()),
+                                        "waves of brokers, minimum "
+                                                + plan.rounds().lowerBound()),
                         tile(String.valueOf(plan.finalization().size()), "feature levels to finalize"),
                         tile(plan.pointOfNoReturn().where() == Where.NOWHERE ? "none" : "one", "point of no return"))
                 .withClass("tiles");
@@ -146,7 +157,10 @@ final class PlanPage {
     }
 
     private static DomContent row(PreflightFinding found) {
-        List<String> saw = new ArrayList<>(Text.lines(found.saw(), MOST_SEEN, ""));
+        List<String> saw = new ArrayList<>(
+                Victims.areNamedBy(found.check())
+                        ? Victims.merged(found.saw())
+                        : Text.lines(found.saw(), MOST_SEEN, ""));
         found.override().ifPresent(why -> saw.add("overridden: " + why));
         return tr(
                 td(found.check().id()),

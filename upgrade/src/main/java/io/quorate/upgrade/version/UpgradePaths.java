@@ -81,7 +81,7 @@ public final class UpgradePaths {
         if (!to.line().isAtLeast(newest)) {
             return backWithZookeeper(from, oldest, to);
         }
-        return new Direct(oldest, to, isPatch(oldest, newest, to) ? List.of(patchNote()) : List.of());
+        return new Direct(oldest, to, isPatch(oldest, newest, to) ? List.of(patchNote(from, to)) : List.of());
     }
 
     private UpgradePath backWithZookeeper(PathQuery from, ReleaseLine oldest, KafkaVersion to) {
@@ -145,7 +145,7 @@ public final class UpgradePaths {
         if (!oldest.isAtLeast(KRAFT_READY)) {
             return new Direct(oldest, to, List.of("KRaft was a preview in " + oldest + "."));
         }
-        return new Direct(oldest, to, isPatch(oldest, newest, to) ? List.of(patchNote()) : List.of());
+        return new Direct(oldest, to, isPatch(oldest, newest, to) ? List.of(patchNote(from, to)) : List.of());
     }
 
     private static UpgradePath backInKraft(PathQuery from, ReleaseLine oldest, ReleaseLine newest, KafkaVersion to) {
@@ -176,7 +176,9 @@ public final class UpgradePaths {
         return oldest.equals(to.line()) && newest.equals(to.line());
     }
 
-    private static String patchNote() {
-        return "A patch release: it supports the same protocols and feature levels as the running one.";
+    private static String patchNote(PathQuery from, KafkaVersion to) {
+        return from.nodes().values().stream().allMatch(node -> node.exact().equals(Optional.of(to)))
+                ? "Every node already runs this release."
+                : "A patch release: it supports the same protocols and feature levels as the running one.";
     }
 }

@@ -440,7 +440,7 @@ class SettingRisksTest {
     }
 
     @Test
-    void onlyTheTextShortensTheListOfTopics() {
+    void theTextNamesEveryTopicThatLosesRecords() {
         List<String> topics = IntStream.range(0, 2000).mapToObj(i -> "t" + i).toList();
         var finding = new PreflightFinding(
                 PreflightCheck.DATA_LOSS,
@@ -449,8 +449,19 @@ class SettingRisksTest {
                 "Keep the old value.",
                 Optional.empty());
 
-        assertThat(finding.describe()).contains("Topics: t0, t1").endsWith("t19 and 1980 more. Keep the old value.");
+        assertThat(finding.describe()).endsWith(String.join(", ", topics) + ". Keep the old value.");
         assertThat(SettingRisks.topics(finding)).hasSize(2000);
         assertThat(new PreflightReport(List.of(finding)).toJson()).contains("t1999");
+    }
+
+    @Test
+    void theTextShowsEveryDifferentLoss() {
+        List<String> saw = IntStream.range(0, 60)
+                .mapToObj(i -> "topics inherit retention.ms=" + i + ". Topics: t" + i)
+                .toList();
+        var finding = new PreflightFinding(
+                PreflightCheck.DATA_LOSS, PreflightFinding.Severity.FAILED, saw, "", Optional.empty());
+
+        assertThat(finding.describe()).contains(saw);
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.plan.PointOfNoReturn.Where;
 import io.quorate.upgrade.plan.UpgradeRequest.CanaryRule;
+import io.quorate.upgrade.report.UpgradePlanReport;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -22,6 +23,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -384,5 +387,38 @@ class UpgradePlannerTest {
         NodeStep controller = new NodeStep(1, NodeRole.CONTROLLER, Optional.empty(), DetectedVersion.unknown(1, ""));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Wave(NodeRole.BROKER, Wave.Kind.REGULAR, List.of(controller)));
+    }
+
+    @Test
+    void aFinishedUpgradeAnnouncesNoRestarts() {
+        UpgradePlan plan = to43(combined(30), "4.3.1");
+
+        assertThat(List.of(plan.describe(), UpgradePlanReport.of(plan).html())).allSatisfy(text -> assertThat(text)
+                .contains("no restarts; skips 5 nodes that already run 4.3.1")
+                .doesNotContain("A patch release", "1. canary", "Broker restarts", "waves of brokers"));
+    }
+
+    @Test
+    void nodesThatLackTheReleaseOrASettingAreAnnounced() {
+        var request = UpgradeRequest.to(V43).change(4, ConfigChange.of(Map.of("num.io.threads", "9"), Set.of()));
+
+        assertThat(plan(combined(30), "4.3.1", request.build()).describe())
+                .contains("1 node in 1 wave", "skips 4 nodes");
+        assertThat(to43(combined(30), "4.3.0").describe())
+                .contains("Next: upgrade (4.3.1): 5 nodes")
+                .doesNotContain("skips");
+    }
+
+    @Test
+    void everyTopicThatARestartInterruptsIsNamedWithItsValues() {
+        Sketch sketch = combined(30);
+        List<String> names = IntStream.range(100, 400).mapToObj(i -> "logs" + i).toList();
+        names.forEach(name -> sketch.topic(name, 1).partition(name, 1));
+        UpgradePlan plan = to43(sketch.topic("payments", 2).partition("payments", 1, 2), "4.3.0");
+
+        assertThat(List.of(plan.describe(), UpgradePlanReport.of(plan).html())).allSatisfy(text -> assertThat(text)
+                .contains(names)
+                .contains("payments has 2 replicas and min.insync.replicas=2")
+                .containsOnlyOnce("has 1 replica"));
     }
 }

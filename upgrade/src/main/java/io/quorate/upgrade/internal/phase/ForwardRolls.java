@@ -25,8 +25,7 @@ record ForwardRolls(RunContext context, Verifier verifier) {
         }
         for (Roll roll : context.plan().rolls()) {
             if (UpgradeRun.isReversible(roll)) {
-                context.tracker()
-                        .phase(RunPhase.ROLLING, Changes.describe(context.plan().request(), roll));
+                context.tracker().phase(RunPhase.ROLLING, Changes.describe(context.plan(), roll));
                 new NodeRoller(context, roll, verifier).run(alreadyUpgraded(roll));
             }
         }

@@ -5,8 +5,12 @@ import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.version.DetectedVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,10 +54,45 @@ public final class Changes {
     }
 
     /** A roll knows only the change for all its nodes, so its own text may say that there is none. */
-    public static String describe(UpgradeRequest request, Roll roll) {
-        return request.changesSettings()
-                ? roll.describe().replace(ConfigChange.NONE.describe(), "changes by role or node")
-                : roll.describe();
+    public static String describe(UpgradePlan plan, Roll roll) {
+        Roll left = remaining(plan, roll);
+        int skipped = roll.steps().size() - left.steps().size();
+        String text = left.describe();
+        if (skipped > 0) {
+            text = (left.waves().isEmpty() ? "no restarts" : text) + "; skips "
+                    + Text.count(skipped, "node that already runs ", "nodes that already run ")
+                    + roll.version().orElseThrow();
+        }
+        return plan.request().changesSettings()
+                ? text.replace(ConfigChange.NONE.describe(), "changes by role or node")
+                : text;
+    }
+
+    /** The roll without the nodes that a run skips, because they have its release and get no new settings. */
+    public static Roll remaining(UpgradePlan plan, Roll roll) {
+        // A run trusts only the lifecycle, not a source release that the request states.
+        if (roll.version().isEmpty() || roll.version().equals(plan.request().source())) {
+            return roll;
+        }
+        List<Wave> waves = new ArrayList<>();
+        for (Wave wave : roll.waves()) {
+            List<NodeStep> steps = new ArrayList<>(wave.steps());
+            steps.removeIf(step -> {
+                DetectedVersion running = plan.versions().get(step.nodeId());
+                return running != null
+                        && running.exact().equals(roll.version())
+                        && plan.change(roll, step.nodeId()).isEmpty();
+            });
+            if (!steps.isEmpty()) {
+                waves.add(new Wave(wave.role(), wave.kind(), steps));
+            }
+        }
+        return new Roll(roll.purpose(), roll.version(), roll.change(), waves);
+    }
+
+    /** Whether a roll skips nodes, so that the plan's count of rounds does not apply. */
+    public static boolean skipsNodes(UpgradePlan plan) {
+        return plan.rolls().stream().anyMatch(roll -> !remaining(plan, roll).equals(roll));
     }
 
     /** Whether a change for {@code scope} applies to a node of that role. A combined node is a broker and a controller. */

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.plan.internal;
+
+import io.quorate.upgrade.plan.PreflightCheck;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The findings that name topics which may lose records or availability. An approver must see all of them. */
+public final class Victims {
+    private Victims() {}
+
+    public static boolean areNamedBy(PreflightCheck check) {
+        return switch (check) {
+            case DATA_LOSS, CLIENT_BREAK, CONFIGS, REDUNDANCY, UNCLEAN_ELECTION -> true;
+            default -> false;
+        };
+    }
+
+    /** Merges lines of the form "TOPIC has ..." that differ only in the topic, and keeps every name. */
+    public static List<String> merged(List<String> lines) {
+        Map<String, List<String>> topics = new LinkedHashMap<>();
+        for (String line : lines.stream().distinct().toList()) {
+            int end = line.startsWith(" has ", line.indexOf(' ')) ? line.indexOf(' ') : 0;
+            topics.computeIfAbsent(line.substring(end), any -> new ArrayList<>())
+                    .add(line.substring(0, end));
+        }
+        List<String> merged = new ArrayList<>();
+        topics.forEach(
+                (text, names) -> merged.add((names.size() > 1 ? "each of " : "") + String.join(", ", names) + text));
+        return merged;
+    }
+}
