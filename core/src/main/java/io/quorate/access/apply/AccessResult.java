@@ -84,7 +84,7 @@ public record AccessResult(
                 .collect(Collectors.joining());
         Stream<Stream<String>> reasons = Stream.of(
                 results.stream().map(AccessStepResult::detail),
-                changes.leftOut().stream().map(AccessChanges.LeftOut::reason),
+                Reasons.decisiveOfTyped(changes.leftOut().stream().map(AccessChanges.LeftOut::reason)),
                 after.violations().stream().map(AccessDrift::describe));
         return Reasons.from(done + held + "\n" + after.describe(), reasons.flatMap(some -> some));
     }
