@@ -48,8 +48,8 @@ class TextTest {
                         .mapToObj(Duration::ofSeconds)
                         .map(Text::elapsed))
                 .containsExactly("0 s", "59 s", "1 min", "2 min 59 s", "1 h", "13 h 33 min", "-13 h 33 min", "72 h");
-        assertThat(Text.duration(Duration.ofSeconds(48_780))).isEqualTo("13 h 33 min");
-        assertThat(Text.elapsedTenths(Duration.ofSeconds(48_780))).isEqualTo("13 h 33 min");
+        assertThat(Text.duration(Duration.ofSeconds(48_790))).isEqualTo("13 h 33 min");
+        assertThat(Text.elapsedTenths(Duration.ofSeconds(48_790))).isEqualTo("13 h 33 min");
         assertThat(Text.elapsedTenths(Duration.ofMillis(12_460))).isEqualTo("12.5 s");
     }
 }

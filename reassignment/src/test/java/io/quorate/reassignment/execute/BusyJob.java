@@ -33,7 +33,7 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 final class BusyJob {
     static final DataRate THROTTLE = DataRate.ofMegabytesPerSecond(50);
-    static final Duration LIMIT = Duration.ofHours(48);
+    static final Duration LIMIT = Duration.ofDays(2);
     private static final long SEGMENT = 1L << 30;
 
     final Rig rig = new Rig();
