@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.text.Text;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Finds the cluster's dynamic defaults that a running broker does not use, whatever the cause; {@link ThreadCounts} is a known one. A
+ * change that is still spreading looks the same, so read again before acting on the result.
+ */
+public final class IgnoredDefaults {
+    public static final String REMEDY = "look for a rejected config in the broker's log. If it is a thread count ("
+            + ThreadCounts.BUG + "), set it dynamically to between half and twice the value in the broker's file, which"
+            + " needs no restart, or put the count into that file and restart the broker";
+
+    private IgnoredDefaults() {}
+
+    /** The keys by node id, for the brokers that lack any. What could not be read is not judged. */
+    public static SortedMap<Integer, List<String>> byBroker(ClusterState state) {
+        SortedMap<Integer, List<String>> brokers = new TreeMap<>();
+        ConfigSet defaults = state.clusterDefaults().orElse(new ConfigSet(Map.of()));
+        state.brokerConfigs().orElse(Map.of()).forEach((nodeId, inUse) -> brokers.put(nodeId, of(defaults, inUse)));
+        brokers.values().removeIf(List::isEmpty);
+        return brokers;
+    }
+
+    /**
+     * The sorted keys that one broker lacks.
+     *
+     * @param inUse as in {@link ClusterState#brokerConfigs()}. Synonyms will not do, because they also list rejected values.
+     */
+    public static List<String> of(ConfigSet defaults, ConfigSet inUse) {
+        return defaults.values().entrySet().stream()
+                .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT)
+                .filter(entry -> !entry.getValue().isHidden()
+                        && lacks(inUse, entry.getKey(), entry.getValue().value()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private static boolean lacks(ConfigSet inUse, String key, String expected) {
+        ConfigValue value = inUse.values().get(key);
+        if (value == null) {
+            // A time in milliseconds has no value until it is set. Other keys may be unknown to the broker's release.
+            return !inUse.values().isEmpty() && InheritedConfigs.synonyms(key).size() > 1;
+        }
+        return value.source() != ConfigValue.Source.DYNAMIC_BROKER
+                && !value.isHidden()
+                && !BrokerSettings.same(value.value(), expected);
+    }
+
+    /** Says what a broker lacks, without the {@link #REMEDY}. */
+    public static String describe(int nodeId, Collection<String> keys) {
+        return "broker " + nodeId + " does not use the cluster's dynamic "
+                + Text.plural(keys.size(), "default", "defaults") + " of " + Text.list(keys);
+    }
+}
