@@ -362,6 +362,7 @@ final class RunOpening {
             plan.nodeIds().stream()
                     .filter(journal::isUpdated)
                     .forEach(node -> values.putAll(journal.handOn(Action.SETTINGS, String.valueOf(node))));
+            values.putAll(journal.handOn(Action.PINS, ""));
         }
         if (hasSameGoal() && !journal.isSettled()) {
             plan.rolls()

@@ -64,6 +64,8 @@ final class PlanReader {
                 .rollback(
                         rollback(json.get("rollbackBeforeFinalization")),
                         rollback(json.get("rollbackAfterFinalization")))
+                .pinChanges(json.optional("pinChanges", all -> all.fields(JsonTree::text))
+                        .orElse(Map.of()))
                 .build()
                 .startingFrom(json.optional("previousSettings", all -> all.fields(JsonTree::text))
                         .orElse(Map.of()));

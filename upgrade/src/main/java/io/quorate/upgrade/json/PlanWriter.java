@@ -61,6 +61,9 @@ final class PlanWriter {
                                 "bound", plan.rounds().bound()),
                 "rollbackBeforeFinalization", rollback(plan.rollbackBeforeFinalization()),
                 "rollbackAfterFinalization", rollback(plan.rollbackAfterFinalization()));
+        if (!plan.pinChanges().isEmpty()) {
+            fields.put("pinChanges", plan.pinChanges());
+        }
         if (!plan.previousSettings().isEmpty()) {
             fields.put("previousSettings", plan.previousSettings());
         }

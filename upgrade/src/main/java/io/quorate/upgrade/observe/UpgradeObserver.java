@@ -14,8 +14,11 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroups;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.Durations;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.RetentionReset;
+import io.quorate.internal.ThreadCounts;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.OldestRecords;
@@ -32,6 +35,8 @@ import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.plan.internal.StartHazards;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -49,6 +54,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -168,11 +174,10 @@ public final class UpgradeObserver {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradeSurvey observe(UpgradeRequest request) {
-        if (!request.changesSettings()) {
-            return observe();
-        }
-        UpgradeSurvey survey = withSettings(observe(), request);
-        if (lifecycle == null) {
+        UpgradeSurvey plain = observe();
+        UpgradeSurvey survey =
+                request.changesSettings() || hasDynamicValues(plain.state()) ? withSettings(plain, request) : plain;
+        if (lifecycle == null || !request.changesSettings()) {
             return survey;
         }
         UpgradePlan plan = UpgradePlanner.targeting(request, table).plan(survey);
@@ -187,6 +192,14 @@ public final class UpgradeObserver {
                 .build();
     }
 
+    /** Whether a dynamic value hides a value of the files that matters at a broker's start. */
+    private static boolean hasDynamicValues(ClusterState state) {
+        return BrokerSettings.byBroker(state).values().stream()
+                .anyMatch(broker -> !RetentionReset.lost(broker).isEmpty()
+                        || Stream.concat(ThreadCounts.KEYS.stream(), PinChange.KEYS.stream())
+                                .anyMatch(broker::isDynamic));
+    }
+
     private UpgradeSurvey withSettings(UpgradeSurvey survey, UpgradeRequest request) {
         AdminCalls calls = new AdminCalls(admin, callTimeout);
         Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
@@ -198,9 +211,15 @@ public final class UpgradeObserver {
                 .orElse(Map.of())
                 .forEach((node, config) -> settings.put(node, ConfigCalls.bySource(config)));
         UpgradeSurvey.Builder more = survey.toBuilder().brokerSettings(settings);
-        if (Changes.keys(Changes.qualified(request)).stream()
-                .anyMatch(key ->
-                        InheritedConfigs.topicKey(Changes.unqualified(key)).isPresent())) {
+        boolean mayLoseDefaults =
+                request.target().filter(StartHazards::resetsRetention).isPresent()
+                        || settings.values().stream()
+                                .map(BrokerSettings::new)
+                                .anyMatch(broker -> ThreadCounts.KEYS.stream().anyMatch(broker::isDynamic));
+        if (mayLoseDefaults
+                || Changes.keys(Changes.qualified(request)).stream()
+                        .anyMatch(key -> InheritedConfigs.topicKey(Changes.unqualified(key))
+                                .isPresent())) {
             Collection<Topic> topics = survey.state().topics().orElse(Map.of()).values();
             more.oldestRecords(Observed.present(OldestRecords.read(calls.leaders(topics), topics)));
         }

@@ -2,10 +2,13 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.ConfigSet;
+import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.RetentionReset;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -96,7 +99,7 @@ final class ConfigChecks {
                 .forEach(problem -> breaking.add(MUST + "node " + node + ": " + problem.message())));
         new ListenerChecks(survey.state(), changes).found().forEach(text -> breaking.add(MUST + text));
         malformedThrottles().forEach(text -> breaking.add(MUST + text));
-        EffectChecks effects = new EffectChecks(survey, restarted);
+        EffectChecks effects = new EffectChecks(survey, request, restarted);
         effects.breaking().forEach(text -> breaking.add(MUST + text));
         SettingRisks risks = new SettingRisks(survey, restarted);
         risks.check(findings);
@@ -120,6 +123,7 @@ final class ConfigChecks {
                         .ifPresent(defaults::add);
             }
         });
+        obsoletePins().ifPresent(defaults::add);
         Secrets.storedAsGiven(Changes.qualified(request).set()).ifPresent(text -> warnings.add(SHOULD + text));
         warnings.addAll(Findings.unseen(survey.state().brokerConfigs()));
         warnings.addAll(Findings.unseen(survey.state().topicConfigs()));
@@ -141,6 +145,31 @@ final class ConfigChecks {
         } else {
             findings.passed(PreflightCheck.CONFIGS, all.toArray(String[]::new));
         }
+    }
+
+    /** Before 3.9, {@code configs()} cannot recognize a fixed release, and so keeps a pin. */
+    private Optional<String> obsoletePins() {
+        ReleaseLine fixed = new ReleaseLine(3, 9);
+        boolean gainsFix = request.target()
+                        .filter(to -> to.line().isAtLeast(fixed))
+                        .isPresent()
+                && survey.oldestRelease().filter(from -> !from.isAtLeast(fixed)).isPresent();
+        List<String> keys = PinChange.KEYS.stream()
+                .filter(key -> {
+                    List<BrokerSettings> pinned = restarted.brokers().values().stream()
+                            .map(RestartedSettings.Broker::after)
+                            .filter(broker -> broker.isDynamic(key))
+                            .toList();
+                    return !pinned.isEmpty()
+                            && pinned.stream().allMatch(broker -> PinChange.dynamic(broker, key)
+                                    .equals(PinChange.inFile(broker, key)));
+                })
+                .toList();
+        return gainsFix && !keys.isEmpty() && !survey.brokerSettings().isEmpty()
+                ? Optional.of(AFTER + "once the upgrade is finalized, you can remove the pin of " + Text.and(keys)
+                        + " with quorate.configs(), because the files have the same time. Until then, a rollback may need it ("
+                        + RetentionReset.BUG + ")")
+                : Optional.empty();
     }
 
     /** With ZooKeeper, Kafka stores lists such as {@code ,0:1} and {@code *,0:1}, but a starting broker fails to parse them. */

@@ -8,10 +8,12 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.RetentionReset;
+import io.quorate.internal.ThreadCounts;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.Era;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +45,7 @@ final class EffectChecks {
 
     private final Map<String, Set<Integer>> warnings = new LinkedHashMap<>();
 
-    EffectChecks(UpgradeSurvey survey, RestartedSettings settings) {
+    EffectChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
         this.state = survey.state();
         this.settings = settings;
         settings.changes().forEach((node, change) -> {
@@ -63,6 +65,16 @@ final class EffectChecks {
         });
         settings.brokers().forEach((node, broker) -> Changes.keys(settings.change(node))
                 .forEach(key -> overridden(node, broker, key)));
+        settings.brokers().forEach((node, broker) -> {
+            if (survey.era() == Era.KRAFT && request.restarts(node)) {
+                ThreadCounts.rejected(broker.after())
+                        .forEach(jump -> add(
+                                warnings,
+                                node,
+                                "may start without the cluster's defaults, which stops the run: " + jump.describe()
+                                        + ", for example with change(...) in this request"));
+            }
+        });
         settings.lostTimes()
                 .forEach((node, times) -> times.forEach((key, time) -> add(
                         warnings,
@@ -76,7 +88,14 @@ final class EffectChecks {
     }
 
     List<String> warnings() {
-        return sentences(warnings);
+        return Stream.concat(settings.pins().stream().map(EffectChecks::describe), sentences(warnings).stream())
+                .toList();
+    }
+
+    private static String describe(PinChange pin) {
+        return "the run also changes " + pin.describe() + (pin.isRaise() ? " before the first" : " after the last")
+                + " restart, because this pin would override the files. That needs ALTER_CONFIGS on the cluster. A rollback "
+                + (pin.isRaise() ? "keeps" : "restores") + " the longer time";
     }
 
     private static List<String> sentences(Map<String, Set<Integer>> remarks) {
@@ -118,6 +137,9 @@ final class EffectChecks {
     }
 
     private void overridden(int node, RestartedSettings.Broker broker, String key) {
+        if (settings.pins().stream().anyMatch(pin -> pin.key().equals(key) && pin.reaches(node, broker.after()))) {
+            return;
+        }
         BiConsumer<String, ConfigValue> report = (name, value) -> {
             // Earlier releases refused this only where the value can be compared.
             boolean isCertain = name.equals(key) && !value.isHidden();
@@ -126,7 +148,7 @@ final class EffectChecks {
                     node,
                     "has " + (isDynamic(value) ? "the dynamic value " : "") + name + "=" + value.value()
                             + ", which overrides the " + (name.equals(key) ? "static value" : key)
-                            + " that this plan changes. " + remedy(name, value));
+                            + " that this plan changes. " + remedy(node, broker.after(), name, value));
         };
         if (settings.change(node).unset().contains(key)) {
             broker.after().strongest(key).filter(EffectChecks::isDynamic).ifPresent(value -> report.accept(key, value));
@@ -140,9 +162,16 @@ final class EffectChecks {
                 || value.source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT;
     }
 
-    private static String remedy(String key, ConfigValue value) {
+    private static String remedy(int node, BrokerSettings after, String key, ConfigValue value) {
         if (!isDynamic(value)) {
             return "Set or remove " + key + " in the request";
+        }
+        if (PinChange.KEYS.contains(key)) {
+            // On a release that needs a pin, configs() replaces a removal with one.
+            return "Change it with "
+                    + PinChange.inFile(after, key)
+                            .map(time -> PinChange.call(PinChange.scopeOf(node, after, key), key, time))
+                            .orElse("quorate.configs()");
         }
         return key.equals("min.insync.replicas") && value.source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT
                 ? "Leave the key out of the request, and set the cluster default with quorate.configs(), which needs no"

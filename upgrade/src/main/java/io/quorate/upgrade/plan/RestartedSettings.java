@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.RetentionReset;
+import io.quorate.internal.ThreadCounts;
 import io.quorate.internal.config.InheritedChange;
-import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.plan.internal.StartHazards;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
+import io.quorate.upgrade.version.KafkaVersion;
+import io.quorate.upgrade.version.ReleaseLine;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +22,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** The settings of each broker before and after a request, and what topics inherit of the difference. */
 final class RestartedSettings {
     private static final String MIN_ISR = "min.insync.replicas";
-    private static final Set<String> RETENTION = Set.of("retention.ms", "retention.bytes", "cleanup.policy");
 
     /** A broker whose settings could not be read has none before. */
     record Broker(BrokerSettings before, BrokerSettings after) {
@@ -38,6 +42,8 @@ final class RestartedSettings {
     private final List<InheritedChange> retentionOfRollback;
     private final Map<String, Integer> minIsr = new HashMap<>();
     private final Map<Integer, Map<String, Long>> lostTimes = new TreeMap<>();
+    private final List<PinChange> pins = new ArrayList<>();
+    private final Set<String> startBugs = new TreeSet<>();
 
     RestartedSettings(UpgradeSurvey survey, UpgradeRequest request) {
         this.roles = ClusterNodes.of(survey, request.controllers()).roles();
@@ -57,29 +63,37 @@ final class RestartedSettings {
                                     .get(node))
                             .map(BrokerSettings::of))
                     .orElseGet(() -> new BrokerSettings(Map.of()));
-            Map<String, Optional<ConfigValue>> edits = edits(changes.getOrDefault(node, request.change()));
-            brokers.put(node, new Broker(before, before.with(ConfigValue.Source.STATIC_BROKER, edits)));
-            edits.keySet().stream().filter(key -> isJudgeable(node, key)).forEach(keys::add);
+            ConfigChange change = changes.getOrDefault(node, request.change());
+            brokers.put(node, new Broker(before, Changes.applied(change, before)));
+            Changes.keys(change).stream().filter(key -> isJudgeable(node, key)).forEach(keys::add);
         }
+        PinChange.KEYS.forEach(
+                key -> pins.addAll(findPins(key, survey.brokerSettings().keySet())));
+        brokers.replaceAll((node, broker) ->
+                broker.isRead() ? new Broker(broker.before(), withPins(node, broker.after(), pin -> true)) : broker);
         // A broker that is down is taken to be like the others.
         boolean anyRead = brokers.values().stream().anyMatch(Broker::isRead);
         Map<Integer, InheritedChange.Defaults> defaults = new TreeMap<>();
+        Map<Integer, InheritedChange.Defaults> back = new TreeMap<>();
         brokers.forEach((node, broker) -> {
-            if (survey.era() == Era.KRAFT
-                    && request.restarts(node)
-                    && mayResetRetention(survey, request, node, broker)) {
-                lostTimes.put(node, RetentionReset.lost(broker.after()));
-            }
-            if ((broker.isRead() || !anyRead) && !change(node).isEmpty()) {
-                defaults.put(node, InheritedChange.Defaults.of(broker.before(), worstCase(node, broker)));
+            BrokerSettings started = survey.era() == Era.KRAFT && request.restarts(node)
+                    ? worstCase(survey, request, node, broker)
+                    : broker.after();
+            if ((broker.isRead() || !anyRead) && (!change(node).isEmpty() || !started.equals(broker.before()))) {
+                defaults.put(node, InheritedChange.Defaults.of(broker.before(), started));
+                back.put(
+                        node,
+                        InheritedChange.Defaults.of(started, withPins(node, broker.before(), PinChange::isRaise)));
             }
         });
         Set<String> topicKeys = new TreeSet<>(InheritedChange.topicKeys(keys));
+        Set<String> retentionKeys = new TreeSet<>(topicKeys);
+        retentionKeys.retainAll(StartHazards.RETENTION);
+        this.retentionOfRollback = InheritedChange.of(survey.state(), retentionKeys, back, Optional.empty());
+        if (!startBugs.isEmpty()) {
+            topicKeys.addAll(StartHazards.RETENTION);
+        }
         this.inherited = InheritedChange.of(survey.state(), topicKeys, defaults, Optional.empty());
-        topicKeys.retainAll(RETENTION);
-        defaults.replaceAll((node, forward) ->
-                new InheritedChange.Defaults(/* before= */ forward.after(), /* after= */ forward.before()));
-        this.retentionOfRollback = InheritedChange.of(survey.state(), topicKeys, defaults, Optional.empty());
         inherited.stream()
                 .filter(change -> change.key().equals(MIN_ISR) && !change.isOfUnseenTopics())
                 .forEach(change -> change.after()
@@ -88,38 +102,83 @@ final class RestartedSettings {
                         .ifPresent(text -> minIsr.merge(change.topic().name(), Integer.valueOf(text), Math::max)));
     }
 
-    /** Whether the release that the broker will start may have the bug. */
-    private static boolean mayResetRetention(UpgradeSurvey survey, UpgradeRequest request, int node, Broker broker) {
-        return request.target()
-                .or(() -> Optional.ofNullable(survey.versions().get(node)).flatMap(DetectedVersion::exact))
-                .map(release -> RetentionReset.affects(release.major(), release.minor(), release.patch()))
-                .orElseGet(() -> RetentionReset.mayAffect(broker.before()));
+    /** The cluster's pin changes if all brokers that use it end with the same time. Otherwise each changed broker gets its own. */
+    private List<PinChange> findPins(String key, Set<Integer> withSynonyms) {
+        Map<Integer, PinChange> own = new TreeMap<>();
+        Map<Integer, Broker> sharing = new TreeMap<>();
+        brokers.forEach((node, broker) -> {
+            if (withSynonyms.contains(node)) {
+                PinChange.between(node.toString(), key, broker.before(), broker.after())
+                        .ifPresent(pin -> own.put(node, pin));
+            }
+            if (PinChange.scopeOf(node, broker.before(), key).equals(PinChange.CLUSTER)) {
+                sharing.put(node, broker);
+            }
+        });
+        List<PinChange> found = new ArrayList<>();
+        sharing.keySet().stream()
+                .filter(own::containsKey)
+                .findFirst()
+                .map(own::get)
+                .filter(pin -> sharing.values().stream().allMatch(broker -> PinChange.inFile(broker.after(), key)
+                        .equals(Optional.of(pin.to()))))
+                .ifPresent(pin -> {
+                    found.add(new PinChange(PinChange.CLUSTER, key, pin.from(), pin.to()));
+                    own.keySet().removeAll(sharing.keySet());
+                });
+        found.addAll(own.values());
+        return found;
     }
 
-    /** The settings after the restart, with a retention of seven days if the request makes the broker lose a longer one. */
-    private BrokerSettings worstCase(int node, Broker broker) {
-        Map<String, Long> lost = lostTimes.getOrDefault(node, Map.of());
-        if (!lost.containsKey(RetentionReset.RETENTION)
-                || RetentionReset.hasShorterRetention(lost)
-                || RetentionReset.lost(broker.before()).containsKey(RetentionReset.RETENTION)) {
-            return broker.after();
+    private BrokerSettings withPins(int node, BrokerSettings broker, Predicate<PinChange> filter) {
+        BrokerSettings changed = broker;
+        for (PinChange pin : pins) {
+            changed = filter.test(pin) ? pin.applyTo(node, changed) : changed;
         }
-        ConfigValue week = new ConfigValue(String.valueOf(RetentionReset.SEVEN_DAYS), ConfigValue.Source.DEFAULT);
-        return broker.after().with(week.source(), Map.of(RetentionReset.RETENTION, Optional.of(week)));
+        return changed;
+    }
+
+    /** The settings that a KRaft broker uses after its start. Records the {@link StartHazards} that it meets. */
+    private BrokerSettings worstCase(UpgradeSurvey survey, UpgradeRequest request, int node, Broker broker) {
+        Optional<DetectedVersion> running =
+                Optional.ofNullable(survey.versions().get(node));
+        boolean resetsNow = running.flatMap(DetectedVersion::exact)
+                .map(StartHazards::resetsRetention)
+                .orElseGet(() -> RetentionReset.mayAffect(broker.before()));
+        boolean resets = request.target().map(StartHazards::resetsRetention).orElse(resetsNow);
+        if (resets) {
+            lostTimes.put(node, RetentionReset.lost(broker.after()));
+        }
+        Optional<ReleaseLine> line =
+                request.target().map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
+        if (line.flatMap(release -> StartHazards.certainRejection(broker.after(), release))
+                .isPresent()) {
+            startBugs.add(ThreadCounts.BUG);
+            return StartHazards.withoutClusterDefaults(broker.after());
+        }
+        boolean isLostAlready =
+                resetsNow && RetentionReset.lost(broker.before()).containsKey(RetentionReset.RETENTION);
+        if (resets
+                && !isLostAlready
+                && StartHazards.lostRetention(broker.after()).isPresent()) {
+            startBugs.add(RetentionReset.BUG);
+            return StartHazards.withSevenDays(broker.after());
+        }
+        return broker.after();
+    }
+
+    List<PinChange> pins() {
+        return pins;
+    }
+
+    /** The bugs whose effects are part of {@link #inherited()}. */
+    Set<String> startBugs() {
+        return startBugs;
     }
 
     /** By broker, the times that it may lose when it starts ({@link RetentionReset}). With ZooKeeper, a start loses none. */
     Map<Integer, Map<String, Long>> lostTimes() {
         return lostTimes;
-    }
-
-    private static Map<String, Optional<ConfigValue>> edits(ConfigChange change) {
-        Map<String, Optional<ConfigValue>> edits = new TreeMap<>();
-        Secrets.hide(change.set())
-                .forEach((key, value) ->
-                        edits.put(key, Optional.of(new ConfigValue(value, ConfigValue.Source.STATIC_BROKER))));
-        change.unset().forEach(key -> edits.put(key, Optional.empty()));
-        return edits;
     }
 
     /** Whether the new value is one that Kafka can parse, and is known here. */

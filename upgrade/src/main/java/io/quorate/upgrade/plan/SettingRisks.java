@@ -76,7 +76,10 @@ final class SettingRisks {
             findings.failed(
                     PreflightCheck.DATA_LOSS,
                     saw,
-                    "Keep the old value, or first protect these topics with their own config or by moving their replicas."
+                    (settings.startBugs().isEmpty()
+                                    ? "Keep the old value"
+                                    : "Follow the advice of the configs check on " + Text.and(settings.startBugs()))
+                            + ", or first protect these topics with their own config or by moving their replicas."
                             + " To accept this, add override(PreflightCheck.DATA_LOSS, reason) to the request.");
         }
     }
@@ -106,7 +109,7 @@ final class SettingRisks {
         }
     }
 
-    /** A rollback is not judged when it runs, because it must always be possible. */
+    /** A rollback needs no consent to return to the previous values, because it must always be possible. */
     private void warnOfRollback(InheritedChange back) {
         if (back.before().isPresent()
                 && back.after().isPresent()

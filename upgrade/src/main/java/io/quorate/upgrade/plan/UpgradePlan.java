@@ -11,6 +11,7 @@ import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.SafetyFacts;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -49,9 +50,11 @@ public final class UpgradePlan implements Plan {
     private final Rollback rollbackBefore;
     private final Rollback rollbackAfter;
     private final Map<String, String> previousSettings;
+    private final Map<String, String> pinChanges;
 
     private UpgradePlan(Builder builder, Map<String, String> previousSettings) {
         this.previousSettings = Collections.unmodifiableMap(new TreeMap<>(previousSettings));
+        this.pinChanges = Collections.unmodifiableMap(builder.pinChanges);
         this.clusterId = builder.clusterId;
         this.era = builder.era;
         this.request = builder.request;
@@ -297,6 +300,7 @@ public final class UpgradePlan implements Plan {
                         found.check() == PreflightCheck.DATA_LOSS || found.check() == PreflightCheck.CLIENT_BREAK)
                 .forEach(found -> facts.put("topics at risk of " + found.check().name(), SettingRisks.topics(found)));
         finalization.forEach(step -> facts.change("feature " + step.feature(), step.fromLevel(), step.toLevel()));
+        pinChanges.forEach((name, change) -> facts.put("pin " + name, change));
         RollTerms.addDeviations(this, facts);
         return facts.toMap();
     }
@@ -308,6 +312,17 @@ public final class UpgradePlan implements Plan {
      */
     public Map<String, String> previousSettings() {
         return previousSettings;
+    }
+
+    /**
+     * Returns the pins that the run changes together with the files. A pin is a dynamic {@code log.retention.ms} or {@code log.roll.ms}
+     * that equals the time in a broker's file. If brokers that share the cluster's pin end with different times, each changed broker
+     * gets its own. A plan that an earlier release saved changes none.
+     *
+     * @return {@code FROM -> TO} in milliseconds, by {@code cluster/KEY} or {@code NODE_ID/KEY}
+     */
+    public Map<String, String> pinChanges() {
+        return pinChanges;
     }
 
     /**
@@ -325,6 +340,7 @@ public final class UpgradePlan implements Plan {
                         .finalization(finalization)
                         .pointOfNoReturn(pointOfNoReturn)
                         .preflight(preflight)
+                        .pinChanges(pinChanges)
                         .rounds(rounds)
                         .rollback(rollbackBefore, rollbackAfter),
                 settings);
@@ -367,6 +383,7 @@ public final class UpgradePlan implements Plan {
         private Map<Integer, DetectedVersion> versions = Map.of();
         private Map<Integer, NodeRole> roles = Map.of();
         private List<Roll> rolls = List.of();
+        private Map<String, String> pinChanges = Map.of();
         private List<FinalizationStep> finalization = List.of();
         private @Nullable UpgradePath path;
         private @Nullable PointOfNoReturn pointOfNoReturn;
@@ -455,6 +472,18 @@ public final class UpgradePlan implements Plan {
          */
         public Builder preflight(PreflightReport value) {
             this.preflight = value;
+            return this;
+        }
+
+        /**
+         * Sets the pins to change. If not set, there are none.
+         *
+         * @param value as in {@link UpgradePlan#pinChanges()}
+         * @return this builder
+         * @throws IllegalArgumentException if an entry has another format
+         */
+        public Builder pinChanges(Map<String, String> value) {
+            this.pinChanges = PinChange.store(PinChange.parse(value));
             return this;
         }
 

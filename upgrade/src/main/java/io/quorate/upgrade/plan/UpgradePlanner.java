@@ -8,6 +8,7 @@ import io.quorate.cluster.InterBrokerProtocol;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.plan.Roll.Purpose;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -86,6 +87,7 @@ public final class UpgradePlanner {
                 .finalization(finalization)
                 .pointOfNoReturn(withLosses(pointOfNoReturn(rolls, finalization), preflight))
                 .preflight(preflight)
+                .pinChanges(PinChange.store(new RestartedSettings(named, request).pins()))
                 .rounds(order.rounds())
                 .rollback(informed.before(named, rolls), informed.after(named, rolls, finalization))
                 .build();

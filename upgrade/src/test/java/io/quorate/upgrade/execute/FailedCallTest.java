@@ -26,8 +26,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("sweep")
 class FailedCallTest {
     /** These need no ACL, or serve an optional check that ends in a warning. */
-    private static final Set<String> NEVER_FATAL =
-            Set.of("answers", "denial", "versions", "groups", "brokersNotFollowing", "deleteProbeTopic");
+    private static final Set<String> NEVER_FATAL = Set.of(
+            "answers",
+            "denial",
+            "versions",
+            "groups",
+            "ignoredDefaults",
+            "brokerSettings",
+            "brokersNotFollowing",
+            "deleteProbeTopic");
 
     private static final Map<Mode, Outcome> ENDS =
             Map.of(Mode.ROLL, Outcome.ROLLED, Mode.FINALIZE, Outcome.FINISHED, Mode.ROLL_BACK, Outcome.ROLLED_BACK);

@@ -142,7 +142,8 @@ final class FaultyCalls {
             case "answers" -> false;
             case "denial" -> Optional.empty();
             case "versions" -> Map.of();
-            case "finalizedFeatures", "minIsrDefaults", "groups" -> Observed.unavailable(gap());
+            case "finalizedFeatures", "minIsrDefaults", "ignoredDefaults", "brokerSettings", "groups" ->
+                Observed.unavailable(gap());
             case "electPreferredLeaders" ->
                 ((Set<?>) arguments[0]).stream().collect(Collectors.toMap(key -> key, key -> error()));
             default -> throw error();

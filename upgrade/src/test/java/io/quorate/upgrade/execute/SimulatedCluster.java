@@ -7,6 +7,7 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
@@ -15,17 +16,20 @@ import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroup;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +38,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -91,6 +97,13 @@ final class SimulatedCluster implements ClusterGateway, Time {
     UnaryOperator<ClusterState.Builder> details = state -> state;
 
     UnaryOperator<UpgradeSurvey.Builder> surroundings = survey -> survey;
+
+    /** Dynamic configs, by {@code cluster/KEY} or {@code NODE_ID/KEY}. */
+    final Map<String, String> dynamic = new TreeMap<>();
+
+    final Map<String, Instant> oldestRecords = new TreeMap<>();
+    IntFunction<Observed<List<String>>> ignoredDefaults = node -> Observed.present(List.of());
+    Runnable beforeConfigWrite = () -> {};
 
     boolean mayNotDescribeBrokers;
     int minIsr = 2;
@@ -295,6 +308,57 @@ final class SimulatedCluster implements ClusterGateway, Time {
                 .removeIf(entry ->
                         entry.getKey().endsWith("password") && entry.getValue().isPresent());
         return found;
+    }
+
+    @Override
+    public Observed<Map<Integer, BrokerSettings>> brokerSettings() {
+        Map<Integer, BrokerSettings> brokers = new TreeMap<>();
+        for (int id : observeBrokers().onlineBrokers()) {
+            Map<String, List<ConfigValue>> values = new TreeMap<>();
+            BiConsumer<String, ConfigValue> add = (key, value) ->
+                    values.computeIfAbsent(key, any -> new ArrayList<>()).add(value);
+            dynamic.forEach((name, value) -> {
+                boolean isOwn = name.startsWith(id + "/");
+                if (isOwn || name.startsWith("cluster/")) {
+                    add.accept(
+                            name.replaceFirst(".*/", ""),
+                            new ConfigValue(value, isOwn ? Source.DYNAMIC_BROKER : Source.DYNAMIC_CLUSTER_DEFAULT));
+                }
+            });
+            Optional.ofNullable(nodes.get(id))
+                    .ifPresent(node -> node.loaded.forEach(
+                            (key, value) -> add.accept(key, new ConfigValue(value, Source.STATIC_BROKER))));
+            Map.of(
+                            "log.retention.hours",
+                            "168",
+                            "log.roll.hours",
+                            "168",
+                            "log.retention.bytes",
+                            "-1",
+                            "log.cleanup.policy",
+                            "delete",
+                            "num.replica.fetchers",
+                            "1")
+                    .forEach((key, value) -> add.accept(key, new ConfigValue(value, Source.DEFAULT)));
+            brokers.put(id, new BrokerSettings(values));
+        }
+        return Observed.present(brokers);
+    }
+
+    @Override
+    public Observed<List<String>> ignoredDefaults(int brokerId) {
+        return ignoredDefaults.apply(brokerId);
+    }
+
+    @Override
+    public Map<String, Instant> oldestRecords(Collection<Topic> topics) {
+        return oldestRecords;
+    }
+
+    @Override
+    public void changePin(PinChange pin) {
+        beforeConfigWrite.run();
+        dynamic.put(pin.scope() + "/" + pin.key(), String.valueOf(pin.to()));
     }
 
     @Override

@@ -51,6 +51,11 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
+    public Observed<List<String>> ignoredDefaults(int brokerId) {
+        return brokers.ignoredDefaults(brokerId);
+    }
+
+    @Override
     public OptionalLong bytesBehind(int brokerId, ClusterState state) {
         return brokers.bytesBehind(brokerId, state);
     }

@@ -166,6 +166,11 @@ public final class Downgrade {
         if (!(way instanceof Rollback.Possible possible)) {
             throw new RunStoppedException(Outcome.BLOCKED, ((Rollback.Refused) way).reasons());
         }
+        PinUpdates pins = new PinUpdates(context);
+        // A shortened pin goes on deleting records, so it comes first, unless a node must be repaired.
+        if (context.journal().interrupted().isEmpty() && context.stoppedNodes().isEmpty()) {
+            pins.rollBack();
+        }
         for (RollbackStep step : possible.steps()) {
             context.tracker().phase(RunPhase.ROLLING_BACK, step.describe());
             if (step instanceof RollbackStep.LowerFeature lower) {
@@ -173,9 +178,11 @@ public final class Downgrade {
             } else if (step instanceof RollbackStep.AwaitSnapshots) {
                 awaitSnapshots();
             } else if (step instanceof RollbackStep.RollBack back) {
+                new RollbackRetention(context, back.roll()).require();
                 roll(back.roll());
             }
         }
+        pins.rollBack();
     }
 
     private void lower(RollbackStep.LowerFeature step) {

@@ -23,6 +23,8 @@ record ForwardRolls(RunContext context, Verifier verifier) {
         if (context.journal().touched().isEmpty()) {
             new Preconditions(context).require();
         }
+        PinUpdates pins = new PinUpdates(context);
+        pins.beforeRolls();
         for (Roll roll : context.plan().rolls()) {
             if (UpgradeRun.isReversible(roll)) {
                 context.tracker()
@@ -35,7 +37,9 @@ record ForwardRolls(RunContext context, Verifier verifier) {
         membership.requireAddedBrokersRun(
                 context.plan().request().target(),
                 "Plan again with the same request and start that plan: it continues this run.");
+        pins.afterRolls();
         reversible().forEach(roll -> new ReadBack(context, roll).require());
+        pins.requireRaisesInEffect();
     }
 
     /** Days may pass before the finalization, and {@code start} can repair a node only until it has begun. */

@@ -160,6 +160,7 @@ record Membership(RunContext context) {
                 .finalization(plan.finalization())
                 .pointOfNoReturn(plan.pointOfNoReturn())
                 .preflight(plan.preflight())
+                .pinChanges(plan.pinChanges())
                 .rounds(plan.rounds())
                 .rollback(fit(plan.rollbackBeforeFinalization(), fit), fit(plan.rollbackAfterFinalization(), fit))
                 .build();

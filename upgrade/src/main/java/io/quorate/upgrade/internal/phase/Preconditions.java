@@ -16,6 +16,7 @@ import io.quorate.upgrade.plan.PreflightReport;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -55,7 +56,7 @@ public record Preconditions(RunContext context) {
         if (!plan.isExecutable()) {
             require(
                     "The plan is not executable, so nothing was finalized.",
-                    () -> stillBlocking(plan.preflight(), replan(survey())));
+                    () -> stillBlocking(plan.preflight(), replan(survey()).preflight()));
         }
     }
 
@@ -88,8 +89,8 @@ public record Preconditions(RunContext context) {
                                 context.gateway().observeSurvey(context.plan().request())));
     }
 
-    private PreflightReport replan(UpgradeSurvey survey) {
-        return UpgradePlanner.targeting(context.plan().request()).plan(survey).preflight();
+    private UpgradePlan replan(UpgradeSurvey survey) {
+        return UpgradePlanner.targeting(context.plan().request()).plan(survey);
     }
 
     private List<String> violations() {
@@ -113,7 +114,15 @@ public record Preconditions(RunContext context) {
         // The run does not have the plan's sockets and endpoints. A migration cannot begin in a KRaft cluster.
         Observed<Set<Integer>> migrating =
                 Observed.present(survey.migratingControllers().orElse(Set.of()));
-        replan(survey.toBuilder().migratingControllers(migrating).build()).blocking().stream()
+        UpgradePlan fresh =
+                replan(survey.toBuilder().migratingControllers(migrating).build());
+        if (!plan.request().overrides().containsKey(PreflightCheck.CONFIGS)) {
+            List<PinChange> planned = PinChange.parse(plan.pinChanges());
+            PinChange.parse(fresh.pinChanges()).stream()
+                    .filter(pin -> pin.isRaise() && !planned.contains(pin))
+                    .forEach(pin -> violations.add(PinUpdates.unplanned(pin)));
+        }
+        fresh.preflight().blocking().stream()
                 .filter(finding -> !NOT_REPEATED.contains(finding.check()))
                 .forEach(finding -> violations.add(finding.describe()));
         return violations;

@@ -32,6 +32,8 @@ final class NodeReadiness {
     /** A login may fail for a moment, for example while an identity provider is busy. */
     private static final Duration LOGIN_GRACE = Duration.ofSeconds(10);
 
+    private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+
     private final RunContext context;
     private final Roll roll;
     private final ReadinessCriteria criteria;
@@ -69,6 +71,8 @@ final class NodeReadiness {
         private final Stopwatch progressCheck = new Stopwatch(context.time());
         private final StartupProgress progress = new StartupProgress(context);
         private final Stopwatch refused = new Stopwatch(context.time());
+        private final Stopwatch total = new Stopwatch(context.time());
+        private final Stopwatch reported = new Stopwatch(context.time());
         private boolean isRefused;
         private NodeLiveness liveness = new NodeLiveness(context);
         private int agreed;
@@ -89,6 +93,9 @@ final class NodeReadiness {
             }
             requireLogins(steps, poll);
             agreed = poll.missing().isEmpty() ? agreed + 1 : 0;
+            if (agreed == 0 && reported.isDue(REPORT_INTERVAL)) {
+                report(steps, poll);
+            }
             boolean isBack = agreed >= polling.agreeing();
             boolean isBlind = isBlind(poll);
             Duration stalled = isBlind ? waited.addBlind() : waited.addSeen();
@@ -106,6 +113,15 @@ final class NodeReadiness {
                 throw late(steps, poll, isBlind);
             }
             return Optional.empty();
+        }
+
+        private void report(List<NodeStep> steps, Poll poll) {
+            StringBuilder text = new StringBuilder(
+                    "Still waiting for " + Text.named("node", NodeRoller.ids(steps)) + " to rejoin after "
+                            + Text.duration(total.elapsed()) + ": " + Text.clauses(poll.missing(), 3) + ".");
+            steps.forEach(step -> text.append(steps.size() == 1 ? " " : " Node " + step.nodeId() + ": ")
+                    .append(ServerLog.explain(context.lifecycle(), step.nodeId())));
+            context.tracker().report(text.toString());
         }
 
         /** A node that was started once more gets the whole timeout again. */

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.Observed;
+import io.quorate.internal.MinIsrReplay;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,9 +54,13 @@ final class ServerLog {
             return "Check its log for the cause; Quorate could not read it: "
                     + log.gaps().get(0).describe() + ".";
         }
-        return cause(errors.value().get())
-                .map(cause -> "Its log says: " + cause + (cause.endsWith(".") ? "" : "."))
-                .orElse("Its log contains no error.");
+        List<String> lines = errors.value().get();
+        boolean failsInReplay =
+                lines.stream().skip(lastStart(lines)).anyMatch(line -> line.contains("maybeReplayClearElrRecord"));
+        return cause(lines)
+                        .map(cause -> "Its log says: " + cause + (cause.endsWith(".") ? "" : "."))
+                        .orElse("Its log contains no error.")
+                + (failsInReplay ? " To repair it, " + MinIsrReplay.REPAIR + "." : "");
     }
 
     /**

@@ -9,13 +9,17 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
+import io.quorate.config.Configs;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.IgnoredDefaults;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.OldestRecords;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
@@ -27,12 +31,15 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
 import io.quorate.upgrade.version.VersionDetection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -160,6 +167,52 @@ public final class AdminGateway implements ClusterGateway {
                 .ifPresent(other ->
                         found.put(key, other.getKey() + " (" + other.getValue().source() + ")")));
         return found;
+    }
+
+    @Override
+    public Observed<Map<Integer, BrokerSettings>> brokerSettings() {
+        return calls.configs()
+                .describeBrokersWithSynonyms(
+                        observeBrokers().onlineBrokers(), config -> new BrokerSettings(ConfigCalls.bySource(config)))
+                .observed(node -> "configs of broker " + node);
+    }
+
+    @Override
+    public Observed<List<String>> ignoredDefaults(int brokerId) {
+        try {
+            ConfigSet defaults = valuesInUse(Configs.cluster());
+            return Observed.present(
+                    defaults.values().isEmpty()
+                            ? List.of()
+                            : IgnoredDefaults.of(defaults, valuesInUse(ConfigCalls.broker(brokerId))));
+        } catch (KafkaException e) {
+            return Observed.unavailable(AdminErrors.gap("configs of broker " + brokerId, e));
+        }
+    }
+
+    private ConfigSet valuesInUse(ConfigResource resource) {
+        Map<String, ConfigValue> values = new HashMap<>();
+        for (ConfigEntry entry :
+                calls.configs().describeWithSynonyms(resource).get().entries()) {
+            ConfigCalls.value(entry, ConfigCalls.configuredValue(entry), entry.source())
+                    .ifPresent(value -> values.put(entry.name(), value));
+        }
+        return new ConfigSet(values);
+    }
+
+    @Override
+    public Map<String, Instant> oldestRecords(Collection<Topic> topics) {
+        return OldestRecords.read(calls.leaders(topics), topics);
+    }
+
+    @Override
+    public void changePin(PinChange pin) {
+        set(
+                pin.scope().equals(PinChange.CLUSTER)
+                        ? Configs.cluster()
+                        : new ConfigResource(ConfigResource.Type.BROKER, pin.scope()),
+                pin.key(),
+                pin.to());
     }
 
     @Override
@@ -327,10 +380,12 @@ public final class AdminGateway implements ClusterGateway {
 
     @Override
     public void setClusterMinIsr(int minInSyncReplicas) {
-        AlterConfigOp op = new AlterConfigOp(
-                new ConfigEntry(MIN_INSYNC_REPLICAS, String.valueOf(minInSyncReplicas)), AlterConfigOp.OpType.SET);
-        AdminErrors.throwFirst(calls.configs()
-                .alter(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(op)), WriteMode.APPLY));
+        set(Configs.cluster(), MIN_INSYNC_REPLICAS, minInSyncReplicas);
+    }
+
+    private void set(ConfigResource resource, String key, long value) {
+        AlterConfigOp op = new AlterConfigOp(new ConfigEntry(key, String.valueOf(value)), AlterConfigOp.OpType.SET);
+        AdminErrors.throwFirst(calls.configs().alter(Map.of(resource, List.of(op)), WriteMode.APPLY));
     }
 
     @Override

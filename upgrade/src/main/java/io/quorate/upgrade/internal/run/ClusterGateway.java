@@ -5,11 +5,16 @@ import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +63,23 @@ public interface ClusterGateway {
     /** Those of the keys whose value in the broker's file is not in effect, each with what takes precedence. */
     default Map<String, String> overriddenSettings(int brokerId, Set<String> keys) {
         return Map.of();
+    }
+
+    /** The configs of the online brokers, with synonyms. */
+    default Observed<Map<Integer, BrokerSettings>> brokerSettings() {
+        return Observed.present(Map.of());
+    }
+
+    /** The keys of the cluster's dynamic defaults that a running broker does not use. */
+    Observed<List<String>> ignoredDefaults(int brokerId);
+
+    /** The time of each topic's oldest record. Omits empty topics; one that cannot be read counts as oldest. */
+    default Map<String, Instant> oldestRecords(Collection<Topic> topics) {
+        throw new UnsupportedOperationException("A migration reads no records");
+    }
+
+    default void changePin(PinChange pin) {
+        throw new UnsupportedOperationException("A migration changes no pin");
     }
 
     /** By how many bytes the leaders' logs are larger than the replicas of this broker that are out of sync; empty if unknown. */

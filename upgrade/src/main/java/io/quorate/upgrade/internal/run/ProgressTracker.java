@@ -102,6 +102,12 @@ public final class ProgressTracker {
         tell(new UpgradeEvent.Noted(time.now(), redact(what)));
     }
 
+    /** A note that is also logged, for programs without a listener. */
+    public synchronized void report(String what) {
+        LOGGER.info("Upgrade progress: {}", redact(what));
+        note(what);
+    }
+
     public synchronized void timing(NodeTiming timing) {
         timings.add(timing);
         note(timing.describe());

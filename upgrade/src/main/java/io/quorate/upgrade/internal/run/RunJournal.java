@@ -50,7 +50,11 @@ public final class RunJournal {
         /** A corrected plan has taken the run over. */
         AMEND,
         /** The approval and the soak that a roll was started with. */
-        PAUSES
+        PAUSES,
+        /** The changes of pins that the run's plans include. */
+        PINS,
+        /** The cluster's dynamic defaults that a broker lacked before its restart. */
+        IGNORED_DEFAULTS
     }
 
     /** A value of RUN_BEGUN: the intent that precedes the run's first change. Without that intent the run blocks no other. */

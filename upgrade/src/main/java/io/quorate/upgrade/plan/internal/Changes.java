@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan.internal;
 
+import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,6 +31,16 @@ public final class Changes {
         unset.removeAll(second.set().keySet());
         unset.addAll(second.unset());
         return ConfigChange.of(set, unset);
+    }
+
+    /** A broker's settings after a change of its file, without the change's secrets. */
+    public static BrokerSettings applied(ConfigChange change, BrokerSettings broker) {
+        Map<String, Optional<ConfigValue>> edits = new TreeMap<>();
+        Secrets.hide(change.set())
+                .forEach((key, value) ->
+                        edits.put(key, Optional.of(new ConfigValue(value, ConfigValue.Source.STATIC_BROKER))));
+        change.unset().forEach(key -> edits.put(key, Optional.empty()));
+        return broker.with(ConfigValue.Source.STATIC_BROKER, edits);
     }
 
     /** The keys that a change sets or removes, in a new set. */

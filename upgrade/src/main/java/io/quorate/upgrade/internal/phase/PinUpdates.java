@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.phase;
+
+import io.quorate.internal.BrokerRelease;
+import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * Makes a plan's {@link PinChange}s. A pin is raised before the first stop and shortened after the last restart, so a run that ends
+ * in between leaves the longer time. The journal keeps the changes, because a plan that is made later no longer recognizes the pins.
+ */
+record PinUpdates(RunContext context) {
+    void beforeRolls() {
+        RunJournal journal = context.journal();
+        Map<String, String> all = recorded();
+        // A plan that continues a run need not be executable, so it may lack the consent to a shorter time.
+        if (context.plan().preflight().blocking().stream()
+                .noneMatch(found -> found.check() == PreflightCheck.DATA_LOSS)) {
+            all.putAll(context.plan().pinChanges());
+        }
+        if (!all.equals(recorded())) {
+            journal.intend(Action.PINS, "", all);
+        }
+        if (!journal.touched().isEmpty()) {
+            return;
+        }
+        for (PinChange pin : pending()) {
+            if (!PinChange.parse(context.plan().pinChanges()).contains(pin)) {
+                done(pin);
+            } else if (pin.isRaise()) {
+                write(pin);
+                done(pin);
+            } else if (!times(pin, PinChange::inFile).contains(pin.from())) {
+                // It is no longer a pin, so the preconditions have not judged what it would delete.
+                done(pin);
+            }
+        }
+    }
+
+    void afterRolls() {
+        for (PinChange pin : pending()) {
+            // A corrected plan may have given the files another time.
+            if (times(pin, PinChange::inFile).equals(Set.of(pin.to()))) {
+                write(pin);
+                done(pin);
+            }
+        }
+    }
+
+    /** Finds a pin that the plan does not know: an earlier release began the run, or the plan corrects one that has raised the pin. */
+    void requireRaisesInEffect() {
+        UpgradeRequest request = context.plan().request();
+        boolean changesTimes = Changes.keys(Changes.qualified(request)).stream()
+                .anyMatch(key -> PinChange.KEYS.contains(
+                        InheritedConfigs.synonyms(Changes.unqualified(key)).get(0)));
+        if (!changesTimes || request.overrides().containsKey(PreflightCheck.CONFIGS)) {
+            return;
+        }
+        Set<String> reasons = new TreeSet<>();
+        // ReadBack has just waited for these brokers, and has warned of those that it may not read.
+        context.gateway().brokerSettings().orElse(Map.of()).forEach((node, broker) -> {
+            BrokerSettings before = Changes.applied(new PreviousSettings(context, node).known(), broker);
+            PinChange.KEYS.forEach(key -> PinChange.between(PinChange.scopeOf(node, broker, key), key, before, broker)
+                    .filter(PinChange::isRaise)
+                    .ifPresent(pin -> reasons.add(unplanned(pin))));
+            for (PinChange pin : PinChange.parse(recorded())) {
+                PinChange.inFile(broker, pin.key())
+                        .map(time -> new PinChange(pin.scope(), pin.key(), pin.to(), time))
+                        .filter(next -> next.isRaise()
+                                && next.reaches(node, broker)
+                                && PinChange.dynamic(broker, pin.key()).equals(Optional.of(pin.to())))
+                        .ifPresent(next -> reasons.add(unplanned(next)));
+            }
+        });
+        if (!reasons.isEmpty()) {
+            throw new RunStoppedException(Outcome.BLOCKED, List.copyOf(reasons));
+        }
+    }
+
+    static String unplanned(PinChange pin) {
+        return "The plan does not change " + pin.describe() + ", so the new time in the files has no effect. Call "
+                + pin.call() + ", then repeat the call.";
+    }
+
+    /** Restores the pins that the run has shortened. Can be repeated. */
+    void rollBack() {
+        for (PinChange pin : PinChange.parse(recorded())) {
+            if (!times(pin, PinChange::dynamic).contains(pin.to())) {
+                continue;
+            }
+            if (pin.isRaise()) {
+                context.tracker()
+                        .warn("The rollback does not change " + pin.reversed().describe()
+                                + ", because that could delete records. It overrides the files, also after later restarts. To shorten it, call "
+                                + pin.reversed().call() + ".");
+            } else {
+                write(pin.reversed());
+            }
+        }
+    }
+
+    /** Leaves a value that somebody else has changed or removed. */
+    private void write(PinChange pin) {
+        context.signals().safePoint(context.tracker());
+        Set<Long> found = times(pin, PinChange::dynamic);
+        if (!found.equals(Set.of(pin.from()))) {
+            if (found.stream().anyMatch(time -> new PinChange(pin.scope(), pin.key(), time, pin.to()).isRaise())) {
+                notWritten(pin, "it was changed to " + Text.and(found) + " after the plan was made");
+            }
+            return;
+        }
+        if (read().values().stream().anyMatch(broker -> BrokerRelease.mayRun(broker, "2.1", "2.4"))) {
+            notWritten(pin, "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)");
+            return;
+        }
+        context.journal().intend(Action.PINS, journalKey(pin), Map.of());
+        try {
+            AdminCalls.writeAndRecheck(() -> context.gateway().changePin(pin), () -> Recheck.appliedIf(isApplied(pin)));
+        } catch (KafkaException e) {
+            if (AdminErrors.isTransient(e)) {
+                throw e;
+            }
+            notWritten(pin, AdminErrors.reason(e));
+            return;
+        }
+        context.await(
+                "the brokers to apply " + pin.key(),
+                context.settings().gateTimeout(),
+                () -> isApplied(pin) ? List.of() : List.of("not all of them report " + pin.to()));
+        context.tracker().note("Changed " + pin.describe());
+    }
+
+    /** A pin that stays longer than the files deletes nothing, so it does not stop the run. */
+    private void notWritten(PinChange pin, String why) {
+        String text = "Could not change " + pin.describe() + ": " + why.replaceFirst("\\.$", "")
+                + ". The time in the files has no effect until you call " + pin.call() + ".";
+        if (pin.isRaise()) {
+            throw new RunStoppedException(Outcome.BLOCKED, List.of(Reasons.from(text, why), "Then repeat the call."));
+        }
+        context.tracker().warn(text);
+    }
+
+    private boolean isApplied(PinChange pin) {
+        return times(pin, PinChange::dynamic).equals(Set.of(pin.to()));
+    }
+
+    /** The distinct times of the online brokers to which the pin applies. */
+    private Set<Long> times(PinChange pin, BiFunction<BrokerSettings, String, Optional<Long>> time) {
+        Set<Long> times = new TreeSet<>();
+        read().forEach((node, broker) -> time.apply(broker, pin.key())
+                .filter(any -> pin.reaches(node, broker))
+                .ifPresent(times::add));
+        return times;
+    }
+
+    private Map<Integer, BrokerSettings> read() {
+        return new RequiredReads(context).read("the brokers' retention", context.gateway()::brokerSettings);
+    }
+
+    private Map<String, String> recorded() {
+        Map<String, String> pins =
+                new TreeMap<>(context.journal().intent(Action.PINS, "").orElse(Map.of()));
+        pins.keySet().removeIf(name -> !name.contains("/"));
+        return pins;
+    }
+
+    private List<PinChange> pending() {
+        return PinChange.parse(recorded()).stream()
+                .filter(pin -> !context.journal().isDone(Action.PINS, journalKey(pin)))
+                .toList();
+    }
+
+    private void done(PinChange pin) {
+        context.journal().done(Action.PINS, journalKey(pin), Map.of());
+    }
+
+    private static String journalKey(PinChange pin) {
+        return pin.scope() + "/" + pin.key() + "/" + pin.to();
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.IgnoredDefaults;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Stops a roll at the first broker that has lost dynamic defaults of the cluster in its restart. */
+record ClusterDefaultsCheck(RunContext context, Roll roll) {
+    /** How long a change of the defaults may take to reach a broker. */
+    private static final Duration PROPAGATION = Duration.ofSeconds(10);
+
+    /** Journals what the broker lacks already. A second attempt keeps the record of the first, which may have caused the loss. */
+    void beforeStop(NodeStep step) {
+        RunJournal journal = context.journal();
+        boolean isRepeated =
+                journal.interrupted().contains(step.nodeId()) && journal.isIntended(Action.SWAP, key(step));
+        if (step.role().isBroker()
+                && !isRepeated
+                && context.status(step.nodeId()).isRunning()) {
+            String keys = String.join(
+                    ",", context.gateway().ignoredDefaults(step.nodeId()).orElse(List.of()));
+            if (!keys.equals(recorded(step))) {
+                journal.intend(Action.IGNORED_DEFAULTS, key(step), Map.of("keys", keys));
+            }
+        }
+    }
+
+    void afterStart(NodeStep step) {
+        if (!step.role().isBroker()) {
+            return;
+        }
+        int node = step.nodeId();
+        List<String> before = List.of(recorded(step).split(",", -1));
+        Observed<List<String>> ignored = context.poller()
+                .timeout(PROPAGATION)
+                .until("the cluster's defaults", () -> read(node), seen -> before.containsAll(seen.orElse(List.of())))
+                .last();
+        ignored.gaps().forEach(gap -> context.tracker()
+                .warn("Could not check whether broker " + node + " uses the cluster's dynamic defaults: "
+                        + gap.describe() + "."));
+        List<String> keys = ignored.orElse(List.of());
+        if (keys.isEmpty()) {
+            return;
+        }
+        String text =
+                "After its restart, " + IgnoredDefaults.describe(node, keys) + ": " + IgnoredDefaults.REMEDY + ".";
+        if (!before.containsAll(keys)) {
+            context.tracker().failed(node, "lacks the cluster's dynamic defaults");
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    List.of(
+                            text,
+                            "No further nodes were restarted. Fix this at once, because the broker applies the values of its file meanwhile. Then repeat the call."));
+        }
+        context.tracker().warn(text);
+    }
+
+    /** Waits out a transient failure. A missing permission only leaves a gap. */
+    private Observed<List<String>> read(int node) {
+        Observed<List<String>> seen = context.gateway().ignoredDefaults(node);
+        return seen.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED)
+                ? seen
+                : Observed.present(
+                        new RequiredReads(context).read("the configs of broker " + node, () -> context.gateway()
+                                .ignoredDefaults(node)));
+    }
+
+    private String recorded(NodeStep step) {
+        return context.journal()
+                .intent(Action.IGNORED_DEFAULTS, key(step))
+                .orElse(Map.of())
+                .getOrDefault("keys", "");
+    }
+
+    private String key(NodeStep step) {
+        return RunJournal.restartKey(roll.purpose().name(), step.nodeId());
+    }
+}
