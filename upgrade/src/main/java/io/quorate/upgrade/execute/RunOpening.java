@@ -362,6 +362,8 @@ final class RunOpening {
             plan.nodeIds().stream()
                     .filter(journal::isUpdated)
                     .forEach(node -> values.putAll(journal.handOn(Action.SETTINGS, String.valueOf(node))));
+        }
+        if (isSamePlan || !journal.isSettled()) {
             values.putAll(journal.handOn(Action.PINS, ""));
         }
         if (hasSameGoal() && !journal.isSettled()) {

@@ -22,6 +22,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -64,8 +65,9 @@ final class PlanReader {
                 .rollback(
                         rollback(json.get("rollbackBeforeFinalization")),
                         rollback(json.get("rollbackAfterFinalization")))
-                .pinChanges(json.optional("pinChanges", all -> all.fields(JsonTree::text))
-                        .orElse(Map.of()))
+                .pinChanges(
+                        PinChange.store(PinChange.parse(json.optional("pinChanges", all -> all.fields(JsonTree::text))
+                                .orElse(Map.of()))))
                 .build()
                 .startingFrom(json.optional("previousSettings", all -> all.fields(JsonTree::text))
                         .orElse(Map.of()));

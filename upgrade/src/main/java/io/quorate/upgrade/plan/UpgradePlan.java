@@ -11,7 +11,6 @@ import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.SafetyFacts;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -480,10 +479,9 @@ public final class UpgradePlan implements Plan {
          *
          * @param value as in {@link UpgradePlan#pinChanges()}
          * @return this builder
-         * @throws IllegalArgumentException if an entry has another format
          */
         public Builder pinChanges(Map<String, String> value) {
-            this.pinChanges = PinChange.store(PinChange.parse(value));
+            this.pinChanges = new TreeMap<>(value);
             return this;
         }
 

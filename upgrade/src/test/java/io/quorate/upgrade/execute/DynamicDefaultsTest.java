@@ -136,7 +136,12 @@ class DynamicDefaultsTest {
 
     @Test
     void aCorrectedPlanDoesNotSucceedBehindTheRaisedPin() {
-        stopAfterOneNode(plan(hours(1000)));
+        ConfigChange reverted =
+                ConfigChange.of(Map.of(HOURS, "1000", "replica.selector.class", SimulatedLifecycle.FATAL), Set.of());
+        assertThat(simulation
+                        .start(plan(UpgradeRequest.restart().change(reverted)))
+                        .outcome())
+                .isEqualTo(Outcome.BLOCKED);
         UpgradePlan corrected = plan(hours(2000));
         assertThat(simulation.start(corrected).describe()).contains("BLOCKED", millis(2000));
         cluster.dynamic.put(PIN, millis(2000));

@@ -222,13 +222,13 @@ class SettingRisksTest {
 
     @Test
     void aSettingThatASynonymOverridesIsNamedAndHasNoRisk() {
-        settings.put("log.retention.ms", List.of(new ConfigValue("604800000", Source.DYNAMIC_CLUSTER_DEFAULT)));
+        settings.put("log.retention.ms", List.of(new ConfigValue("720000000", Source.DYNAMIC_CLUSTER_DEFAULT)));
 
         UpgradePlan plan = plan(setting("log.retention.hours", "1"));
 
         assertThat(blocking(plan)).isEmpty();
-        assertThat(plan.describe()).contains("log.retention.ms=604800000, which overrides the log.retention.hours");
-        assertThat(plan(setting("log.retention.hours", "168")).describe()).contains("configs PASSED");
+        assertThat(plan.describe()).contains("log.retention.ms=720000000, which overrides the log.retention.hours");
+        assertThat(plan(setting("log.retention.hours", "200")).describe()).contains("configs PASSED");
     }
 
     @Test

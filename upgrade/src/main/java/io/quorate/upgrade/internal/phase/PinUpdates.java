@@ -35,11 +35,12 @@ import org.apache.kafka.common.KafkaException;
 record PinUpdates(RunContext context) {
     void beforeRolls() {
         RunJournal journal = context.journal();
+        List<PinChange> planned = PinChange.parse(context.plan().pinChanges());
         Map<String, String> all = recorded();
         // A plan that continues a run need not be executable, so it may lack the consent to a shorter time.
         if (context.plan().preflight().blocking().stream()
                 .noneMatch(found -> found.check() == PreflightCheck.DATA_LOSS)) {
-            all.putAll(context.plan().pinChanges());
+            all.putAll(PinChange.store(planned));
         }
         if (!all.equals(recorded())) {
             journal.intend(Action.PINS, "", all);
@@ -48,7 +49,7 @@ record PinUpdates(RunContext context) {
             return;
         }
         for (PinChange pin : pending()) {
-            if (!PinChange.parse(context.plan().pinChanges()).contains(pin)) {
+            if (!planned.contains(pin)) {
                 done(pin);
             } else if (pin.isRaise()) {
                 write(pin);
