@@ -363,6 +363,9 @@ final class RunOpening {
                     .filter(journal::isUpdated)
                     .forEach(node -> values.putAll(journal.handOn(Action.SETTINGS, String.valueOf(node))));
         }
+        if (isSamePlan || !journal.isSettled()) {
+            values.putAll(journal.handOn(Action.PINS, ""));
+        }
         if (hasSameGoal() && !journal.isSettled()) {
             plan.rolls()
                     .forEach(roll -> values.putAll(
