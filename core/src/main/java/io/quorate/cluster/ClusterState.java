@@ -38,6 +38,7 @@ public final class ClusterState {
     private final Observed<Map<String, Topic>> topics;
     private final Observed<Map<String, ConfigSet>> topicConfigs;
     private final Observed<Map<Integer, ConfigSet>> brokerConfigs;
+    private final Map<Integer, ConfigSet> staticLogDefaults;
     private final Observed<ConfigSet> clusterDefaults;
     private final Observed<List<OngoingReassignment>> reassignments;
     private final Observed<Map<Integer, List<LogDir>>> logDirs;
@@ -55,6 +56,7 @@ public final class ClusterState {
         this.topics = Targets.overlay(builder.topics, builder.reassignments.orElse(List.of()));
         this.topicConfigs = builder.topicConfigs;
         this.brokerConfigs = builder.brokerConfigs;
+        this.staticLogDefaults = builder.staticLogDefaults;
         this.clusterDefaults = builder.clusterDefaults;
         this.reassignments = builder.reassignments;
         this.logDirs = builder.logDirs;
@@ -129,6 +131,16 @@ public final class ClusterState {
     /** {@return the effective configs of online brokers that are relevant to safety, by node id} */
     public Observed<Map<Integer, ConfigSet>> brokerConfigs() {
         return brokerConfigs;
+    }
+
+    /**
+     * Returns the configs in the brokers' files that topics inherit, including those that a dynamic value overrides. They are not part of
+     * {@link #toJson()}.
+     *
+     * @return the configs by node id; they are read with {@link #brokerConfigs()}, whose gaps say why a broker is missing
+     */
+    public Map<Integer, ConfigSet> staticLogDefaults() {
+        return staticLogDefaults;
     }
 
     /** {@return the dynamic cluster-wide broker defaults} */
@@ -249,6 +261,7 @@ public final class ClusterState {
         builder.topics = topics;
         builder.topicConfigs = topicConfigs;
         builder.brokerConfigs = brokerConfigs;
+        builder.staticLogDefaults = staticLogDefaults;
         builder.clusterDefaults = clusterDefaults;
         builder.reassignments = reassignments;
         builder.logDirs = logDirs;
@@ -283,6 +296,7 @@ public final class ClusterState {
         private Observed<Map<String, Topic>> topics = notAsked("topics");
         private Observed<Map<String, ConfigSet>> topicConfigs = notAsked("topic configs");
         private Observed<Map<Integer, ConfigSet>> brokerConfigs = notAsked("broker configs");
+        private Map<Integer, ConfigSet> staticLogDefaults = Map.of();
         private Observed<ConfigSet> clusterDefaults = notAsked("cluster-wide defaults");
         private Observed<List<OngoingReassignment>> reassignments = notAsked("reassignments");
         private Observed<Map<Integer, List<LogDir>>> logDirs = notAsked("log dirs");
@@ -362,6 +376,17 @@ public final class ClusterState {
          */
         public Builder brokerConfigs(Observed<Map<Integer, ConfigSet>> section) {
             this.brokerConfigs = section.map(Sorted::copyOf);
+            return this;
+        }
+
+        /**
+         * Sets the configs in the brokers' files that topics inherit. If not set, none are known.
+         *
+         * @param configs the configs by node id; sorted here
+         * @return this builder
+         */
+        public Builder staticLogDefaults(Map<Integer, ConfigSet> configs) {
+            this.staticLogDefaults = Sorted.copyOf(configs);
             return this;
         }
 

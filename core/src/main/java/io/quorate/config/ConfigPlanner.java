@@ -7,9 +7,11 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InternalTopics;
 import io.quorate.internal.LogDefaultNotes;
+import io.quorate.internal.MinIsrReplay;
 import io.quorate.internal.Rejections;
 import io.quorate.internal.RetentionPins;
 import io.quorate.internal.RetentionReset;
+import io.quorate.internal.ThreadCounts;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.text.Reasons;
@@ -101,6 +103,10 @@ final class ConfigPlanner {
             effects.addAll(topics.effects());
             refusals.addAll(topics.refusals());
             notes.addAll(LogDefaultNotes.of(basis.pins(), seen.state()));
+            warnOfThreadCounts();
+            if (resource.isDefault() && basis.writes().containsKey(ElrImpact.CONFIG)) {
+                MinIsrReplay.note(seen.state()).ifPresent(notes::add);
+            }
         } else if (Resources.isTopic(resource)) {
             effects.addAll(TopicEffects.ofTopicChange(seen, basis));
         } else {
@@ -122,9 +128,26 @@ final class ConfigPlanner {
                         "the current value of " + key + " cannot be read, so the change cannot be rolled back"));
     }
 
+    private void warnOfThreadCounts() {
+        basis.pins().after().values().stream()
+                .filter(broker -> broker.strongest("process.roles")
+                        .filter(roles -> !roles.value().isBlank())
+                        .isPresent())
+                .flatMap(broker -> ThreadCounts.rejected(broker).stream())
+                .filter(jump -> basis.writes().containsKey(jump.key()))
+                .map(ThreadCounts.Jump::describe)
+                .distinct()
+                .forEach(notes::add);
+    }
+
     private void remark(String key, Optional<String> wanted) {
         if (wanted.isEmpty() && seen.own(key).isEmpty()) {
             notes.add(key + " is not set on " + Resources.subject(resource) + ", so there is nothing to remove");
+        } else if (basis.replacedRemovals().contains(key)) {
+            notes.add(
+                    0,
+                    key + " is not removed, because that could reset it to seven days: a pin with the time in the files"
+                            + " replaces the removal. To get another time, set " + key + " to it");
         } else if (wanted.isPresent() && basis.isSecret(key)) {
             notes.add(key + " is sensitive: its value cannot be compared or read back");
         } else if (wanted.isPresent() && Values.isStorePath(key)) {

@@ -13,6 +13,7 @@ import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
@@ -192,8 +193,11 @@ final class ConfigRun {
                                     + String.join("; ", missing.last()),
                             TimeoutException::new));
         }
-        List<String> lines =
-                new ArrayList<>(List.of(wrote ? "Changed " + subject + ":" : "Nothing to change on " + subject + "."));
+        List<String> pinned = plan.basis().replacedRemovals();
+        List<String> lines = new ArrayList<>(List.of((wrote ? "Changed " : "Nothing to change on ")
+                + subject
+                + (pinned.isEmpty() ? "" : ", but the pin of " + Text.and(pinned) + " stays")
+                + (wrote ? ":" : ".")));
         lines.addAll(ConfigPlan.lines(plan.effects()));
         plan.notes().forEach(note -> lines.add("Note: " + note));
         return WriteOutcome.done(String.join("\n  ", lines));

@@ -71,6 +71,15 @@ final class PlanBasis {
         return pins.addTo(change.resource(), change.edits());
     }
 
+    /** The keys that were to be removed, and get a pin instead. */
+    List<String> replacedRemovals() {
+        return writes.entrySet().stream()
+                .filter(write -> write.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .filter(key -> outcome().getOrDefault(key, Optional.empty()).isPresent())
+                .toList();
+    }
+
     /** Whether nothing is left to write. A removal is done if the key has the value of the pin that replaces it. */
     boolean isDone() {
         Map<String, String> own = pins.values().getOrDefault(change.resource().name(), Map.of());

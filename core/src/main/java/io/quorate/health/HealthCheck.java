@@ -79,7 +79,9 @@ public final class HealthCheck {
         findings.addAll(partitions.findings(policy.leaderImbalance(), new BehindTally.Since(memory, now.observedAt())));
         findings.addAll(logDirs.findings());
         throttles.leftBehind().ifPresent(findings::add);
-        RetentionAtRisk.find(now, partitions.holders()).ifPresent(findings::add);
+        RetentionAtRisk.find(now, partitions.holders(), policy).ifPresent(findings::add);
+        RetentionOverridden.find(now).ifPresent(findings::add);
+        DefaultsIgnored.find(now).ifPresent(findings::add);
         // Unreadable topics have a finding of their own.
         if (now.topics().value().isPresent() && !now.claims().equals(Observed.present(List.of()))) {
             findings.add(new SettingFinding.Claimed(now.claims()));

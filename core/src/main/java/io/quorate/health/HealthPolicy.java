@@ -33,6 +33,7 @@ public final class HealthPolicy {
     private final double leaderImbalance;
     private final Set<HealthSection> ignored;
     private final boolean visibleTopicsOnly;
+    private final boolean acceptsRetentionAtRisk;
 
     private HealthPolicy(Builder builder) {
         this.expectedBrokers = builder.expectedBrokers;
@@ -45,6 +46,7 @@ public final class HealthPolicy {
         this.leaderImbalance = builder.leaderImbalance;
         this.ignored = builder.ignored.clone();
         this.visibleTopicsOnly = builder.visibleTopicsOnly;
+        this.acceptsRetentionAtRisk = builder.acceptsRetentionAtRisk;
     }
 
     /** {@return a policy with the default settings} */
@@ -98,6 +100,10 @@ public final class HealthPolicy {
         return visibleTopicsOnly;
     }
 
+    boolean acceptsRetentionAtRisk() {
+        return acceptsRetentionAtRisk;
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof HealthPolicy that && values().equals(that.values());
@@ -111,7 +117,13 @@ public final class HealthPolicy {
     private List<?> values() {
         return List.of(
                 List.of(expectedBrokers, toleratedBrokers, toleratedVoters, quorumTolerance, staleRegistrationAfter),
-                List.of(usableWarning, usableCritical, leaderImbalance, ignored, visibleTopicsOnly));
+                List.of(
+                        usableWarning,
+                        usableCritical,
+                        leaderImbalance,
+                        ignored,
+                        visibleTopicsOnly,
+                        acceptsRetentionAtRisk));
     }
 
     /** Builds a {@link HealthPolicy}. Not thread-safe. */
@@ -126,6 +138,7 @@ public final class HealthPolicy {
         private double usableCritical = 0.05;
         private double leaderImbalance = 0.10;
         private boolean visibleTopicsOnly;
+        private boolean acceptsRetentionAtRisk;
         private EnumSet<HealthSection> ignored = EnumSet.noneOf(HealthSection.class);
 
         private Builder() {}
@@ -282,6 +295,17 @@ public final class HealthPolicy {
          */
         public Builder visibleTopicsOnly() {
             this.visibleTopicsOnly = true;
+            return this;
+        }
+
+        /**
+         * Makes {@code retention-at-risk} an INFO finding instead of a warning. Use it if every broker has the fix of KAFKA-17584, as
+         * Kafka 3.7.2 and 3.8.1 do. Quorate cannot tell, because brokers do not report their patch release.
+         *
+         * @return this builder
+         */
+        public Builder acceptRetentionAtRisk() {
+            this.acceptsRetentionAtRisk = true;
             return this;
         }
 

@@ -19,9 +19,11 @@ import java.util.stream.Collectors;
  *
  * @param brokers their ids, by the times that they should have
  * @param isClusterWide whether every broker was read and should have the same times
+ * @param isAccepted whether the policy accepts the finding
  */
-record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean isClusterWide) implements SettingFinding {
-    static Optional<RetentionAtRisk> find(ClusterState state, Set<Integer> replicaHolders) {
+record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean isClusterWide, boolean isAccepted)
+        implements SettingFinding {
+    static Optional<RetentionAtRisk> find(ClusterState state, Set<Integer> replicaHolders, HealthPolicy policy) {
         Map<Map<String, Long>, List<Integer>> brokers = new LinkedHashMap<>();
         BrokerSettings.byBroker(state).forEach((nodeId, broker) -> {
             Map<String, Long> lost = RetentionReset.lost(broker);
@@ -32,7 +34,9 @@ record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean is
         return brokers.values().stream()
                 .findFirst()
                 .map(first -> new RetentionAtRisk(
-                        brokers, first.containsAll(replicaHolders) && first.containsAll(state.onlineBrokers())));
+                        brokers,
+                        first.containsAll(replicaHolders) && first.containsAll(state.onlineBrokers()),
+                        policy.acceptsRetentionAtRisk()));
     }
 
     @Override
@@ -42,7 +46,7 @@ record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean is
 
     @Override
     public HealthSeverity severity() {
-        return HealthSeverity.WARNING;
+        return isAccepted ? HealthSeverity.INFO : HealthSeverity.WARNING;
     }
 
     @Override
@@ -81,6 +85,9 @@ record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean is
                 + String.join("; ", updates) + ". Removing the dynamic log setting does not restore the time."
                 + (brokers.keySet().stream().anyMatch(RetentionReset::hasShorterRetention)
                         ? " Records that were kept beyond the configured retention are then deleted."
-                        : "");
+                        : "")
+                + (isAccepted
+                        ? ""
+                        : " If every broker runs a fixed release, use acceptRetentionAtRisk() in the HealthPolicy instead.");
     }
 }

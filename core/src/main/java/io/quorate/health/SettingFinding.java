@@ -8,7 +8,9 @@ import java.util.List;
 
 /** Health findings about leftover or possibly ineffective settings, and about unfinished operations. */
 public sealed interface SettingFinding extends HealthFinding
-        permits RetentionAtRisk,
+        permits DefaultsIgnored,
+                RetentionAtRisk,
+                RetentionOverridden,
                 SettingFinding.Claimed,
                 SettingFinding.StaticQuorum,
                 SettingFinding.ThrottlesLeftBehind,

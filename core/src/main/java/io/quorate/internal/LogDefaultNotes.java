@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,8 +25,8 @@ public final class LogDefaultNotes {
         notes.add("Quorate pins " + change + ", as in the brokers' files, because a dynamic log setting may make these"
                 + " brokers replace a time in hours or minutes with seven days (" + RetentionReset.BUG + ").");
         notes.add(
-                "A pin overrides later edits of the files, so change it with quorate.configs(). It replaces the removal"
-                        + " of its key until the files have that key, or the brokers run Kafka 3.9.");
+                "A pin overrides later edits of the files, so change it with quorate.configs(). Remove it only once"
+                        + " the brokers run with the same key in their files, or an upgrade to Kafka 3.9 or later is finalized.");
         Set<Integer> unread = unread(change, state);
         if (change.values().containsKey(RetentionPins.CLUSTER) && !unread.isEmpty()) {
             notes.add("Records may be deleted on " + Text.named("broker", unread) + ", which could not be read, because"
@@ -36,6 +37,29 @@ public final class LogDefaultNotes {
             notes.add("A broker that already uses seven days will delete the records beyond its configured retention.");
         }
         return notes;
+    }
+
+    /** Where the change shortens the retention that topics inherit, including topics that do not exist yet. */
+    public static List<String> ofShorterRetention(RetentionPins change) {
+        Map<String, List<Integer>> brokers = new LinkedHashMap<>();
+        change.before().forEach((nodeId, before) -> {
+            BrokerSettings after = Objects.requireNonNull(change.after().get(nodeId));
+            if (RetentionReset.keepsLess(after, before)) {
+                brokers.computeIfAbsent(retention(before) + " to " + retention(after), any -> new ArrayList<>())
+                        .add(nodeId);
+            }
+        });
+        return brokers.entrySet().stream()
+                .map(group -> "The default retention falls from " + group.getKey() + " on "
+                        + Text.named("broker", group.getValue())
+                        + ", because a dynamic log.retention.ms overrides the files. To keep the longer time,"
+                        + " set that key with quorate.configs() before you write records.")
+                .toList();
+    }
+
+    private static String retention(BrokerSettings broker) {
+        return RetentionReset.describe(
+                RetentionReset.millis(broker, RetentionReset.RETENTION).orElseThrow());
     }
 
     /** Before Kafka 4.0, only its replicas show a broker that is down. */

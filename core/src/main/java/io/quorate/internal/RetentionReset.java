@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
+import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ public final class RetentionReset {
     }
 
     /** The configured time: -1 if it is unlimited, and empty if it is not a number. */
-    static Optional<Long> millis(BrokerSettings broker, String key) {
+    public static Optional<Long> millis(BrokerSettings broker, String key) {
         try {
             return Optional.of(broker.effective(key)
                     .map(value -> Math.max(-1, Long.parseLong(value.value().strip())))
@@ -74,5 +75,18 @@ public final class RetentionReset {
     public static boolean hasShorterRetention(Map<String, Long> times) {
         long retention = times.getOrDefault(RETENTION, SEVEN_DAYS);
         return retention >= 0 && retention < SEVEN_DAYS;
+    }
+
+    /** Whether the first retention is known to be shorter than the second. */
+    public static boolean keepsLess(BrokerSettings one, BrokerSettings other) {
+        return millis(one, RETENTION)
+                .filter(time -> time >= 0)
+                .flatMap(time -> millis(other, RETENTION).filter(longer -> longer < 0 || longer > time))
+                .isPresent();
+    }
+
+    /** A retention in milliseconds, for messages. */
+    public static String describe(long millis) {
+        return millis < 0 ? "unlimited" : Text.duration(Duration.ofMillis(millis));
     }
 }

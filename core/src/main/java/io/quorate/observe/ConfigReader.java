@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Replies;
@@ -97,14 +101,42 @@ final class ConfigReader {
         };
     }
 
+    record BrokerConfigs(ConfigSet effective, ConfigSet staticLogDefaults) {}
+
     /** Asks online brokers only: a dead one answers with its time-out. */
-    Supplier<Observed<Map<Integer, ConfigSet>>> askBrokers(Collection<Integer> online) {
-        Replies<Integer, ConfigSet> replies = calls.configs()
+    Supplier<Observed<Map<Integer, BrokerConfigs>>> askBrokers(Collection<Integer> online) {
+        Replies<Integer, BrokerConfigs> replies = calls.configs()
                 .describeBrokersWithSynonyms(
                         online,
-                        config -> ConfigCalls.brokerSet(
-                                config, relevant(config, BROKER_KEYS).values()));
+                        config -> new BrokerConfigs(
+                                ConfigCalls.brokerSet(
+                                        config, relevant(config, BROKER_KEYS).values()),
+                                staticLogDefaults(config)));
         return () -> replies.observed(nodeId -> "configs of broker " + nodeId);
+    }
+
+    private static ConfigSet staticLogDefaults(Config config) {
+        BrokerSettings broker = new BrokerSettings(ConfigCalls.bySource(config));
+        Map<String, ConfigValue> values = new HashMap<>();
+        for (String key : InheritedConfigs.brokerKeys()) {
+            broker.at(ConfigValue.Source.STATIC_BROKER, key).ifPresent(value -> values.put(key, value));
+        }
+        return new ConfigSet(values);
+    }
+
+    @CanIgnoreReturnValue
+    static ClusterState.Builder addTo(ClusterState.Builder state, Observed<Map<Integer, BrokerConfigs>> read) {
+        Map<Integer, ConfigSet> effective = new HashMap<>();
+        Map<Integer, ConfigSet> files = new HashMap<>();
+        read.orElse(Map.of()).forEach((nodeId, broker) -> {
+            effective.put(nodeId, broker.effective());
+            files.put(nodeId, broker.staticLogDefaults());
+        });
+        return state.brokerConfigs(
+                        read.value().isPresent()
+                                ? Observed.of(effective, read.gaps())
+                                : Observed.unavailable(read.gaps().get(0)))
+                .staticLogDefaults(files);
     }
 
     Supplier<Observed<ConfigSet>> askClusterDefaults() {

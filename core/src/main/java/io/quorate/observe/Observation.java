@@ -6,8 +6,12 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.IgnoredDefaults;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LogDirReader;
+import io.quorate.internal.poll.Poller;
+import io.quorate.time.Time;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +25,8 @@ import java.util.function.Supplier;
 
 /** One run of a {@link ClusterObserver}, with calls that share its timeout. */
 final class Observation {
+    private static final Duration SPREADS_WITHIN = Duration.ofMillis(500);
+
     private final AdminCalls calls;
     private final Request request;
     private final Set<Section> sections;
@@ -64,7 +70,23 @@ final class Observation {
         TopicReader reader = new TopicReader(calls, online);
         ClusterState read = EndedReassignments.resolve(
                 state.build(), names -> reader.askTopics(names, Set.of()).get().orElse(Map.of()));
-        return withRelease(new ChangedTopics(calls, reader, configReader).resolve(read, listed.orElse(Set.of())));
+        return withSettledDefaults(
+                withRelease(new ChangedTopics(calls, reader, configReader).resolve(read, listed.orElse(Set.of()))));
+    }
+
+    /** A default that is still spreading looks like one that a broker ignores, so both are read again, unless a broker did not answer. */
+    private ClusterState withSettledDefaults(ClusterState read) {
+        if (!read.brokerConfigs().isComplete() || IgnoredDefaults.byBroker(read).isEmpty()) {
+            return read;
+        }
+        Poller.pause(Time.system(), SPREADS_WITHIN, "the cluster-wide defaults");
+        var defaults = configReader.askClusterDefaults().get();
+        var brokers = configReader.askBrokers(read.onlineBrokers()).get();
+        return defaults.isComplete() && brokers.isComplete()
+                ? ConfigReader.addTo(read.toBuilder(), brokers)
+                        .clusterDefaults(defaults)
+                        .build()
+                : read;
     }
 
     /** Adds what tells the brokers' release, if writes depend on it. It was not requested, so a failure leaves no gap. */
@@ -77,7 +99,7 @@ final class Observation {
         if (!sections.contains(Section.BROKER_CONFIGS) && needsRelease(state)) {
             var configs = configReader.askBrokers(state.onlineBrokers()).get();
             state = configs.isComplete()
-                    ? state.toBuilder().brokerConfigs(configs).build()
+                    ? ConfigReader.addTo(state.toBuilder(), configs).build()
                     : state;
         }
         return state;
@@ -119,7 +141,9 @@ final class Observation {
             answers.add(into(state::features, new QuorumReader(calls).askFeatures()));
         }
         if (sections.contains(Section.BROKER_CONFIGS)) {
-            answers.add(into(state::brokerConfigs, ofEach(registered, () -> configReader.askBrokers(online))));
+            answers.add(into(
+                    read -> ConfigReader.addTo(state, read),
+                    ofEach(registered, () -> configReader.askBrokers(online))));
             answers.add(into(state::clusterDefaults, configReader.askClusterDefaults()));
         }
         if (sections.contains(Section.LOG_DIRS)) {

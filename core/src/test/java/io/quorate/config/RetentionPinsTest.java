@@ -169,4 +169,16 @@ class RetentionPinsTest {
 
         assertThat(scene.plan(UPDATE).describe().contains("will delete")).isEqualTo(deletes);
     }
+
+    @ParameterizedTest
+    @CsvSource({"8, true", "9, false"})
+    void aRemovalSaysIfThePinStays(int minor, boolean stays) {
+        scene.withBroker(
+                1, release(3, minor, hours(1), Scene.entry(MS, "3600000", ConfigSource.DYNAMIC_BROKER_CONFIG)));
+
+        assertThat(scene.plan(ConfigUpdate.of(Configs.broker(1)).remove(MS))
+                        .describe()
+                        .contains(MS + " is not removed"))
+                .isEqualTo(stays);
+    }
 }

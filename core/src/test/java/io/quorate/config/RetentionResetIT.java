@@ -87,7 +87,9 @@ class RetentionResetIT {
             ConfigPlan undo = configs.planUndo(raise);
             assertThat(undo.describe()).contains("replaces the removal", "-> " + MONTH + " (DYNAMIC_CLUSTER_DEFAULT)");
             configs.apply(undo, Risk.DATA_LOSS).requireSuccess();
-            assertThat(apply(configs, undo)).startsWith("Nothing to change");
+            assertThat(apply(configs, undo))
+                    .startsWith("Nothing to change")
+                    .contains("the pin of log.retention.ms stays");
             assertThat(configs.planUndo(undo).refusals()).isEmpty();
             assertThat(finding(quorate)).isEmpty();
             old.assertKept();
@@ -232,6 +234,33 @@ class RetentionResetIT {
             cluster.start(1);
             assertRetentionBetween(cluster, 1, 10, 40);
             old.assertKept();
+        }
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({"2.6.3, ZOOKEEPER, log.retention.ms, 7776000000", "3.8.0, COMBINED, log.retention.hours, 2160"})
+    void healthReportsAPinThatHidesAnEditedFileAndItsRemedyWorks(
+            String release, Layout layout, String key, String value) throws Exception {
+        try (TestCluster cluster = withPast(release).layout(layout).nodes(1).start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            Configs configs = quorate.configs();
+            configs.apply(configs.plan(LARGER)).requireSuccess();
+            assertThat(quorate.health().findingIds())
+                    .doesNotContain("retention-overridden", "cluster-defaults-ignored");
+
+            cluster.stop(1);
+            cluster.configure(1, Map.of(key, value), Set.of());
+            cluster.start(1);
+            Await.until(() -> assertThat(quorate.health().describe())
+                    .contains("retention-overridden", ".set(\"log.retention.ms\", \"7776000000\")"));
+
+            configs.apply(configs.plan(ConfigUpdate.of(Configs.cluster())
+                            .set(RETENTION, "7776000000")
+                            .keepBrokerOverrides()))
+                    .requireSuccess();
+            assertThat(quorate.health().findingIds()).doesNotContain("retention-overridden");
+            assertRetentionBetween(cluster, 1, 40, 100);
         }
     }
 

@@ -24,7 +24,8 @@ record ClusterChoice(KafkaRelease release, int retentionHours, boolean smallDisk
     /** It has no old records at first, as if it had been added later. */
     static final int LATE_BROKER = 4;
 
-    private static final List<String> RELEASES = List.of("2.6.3", "3.5.2", "3.8.0", "3.9.2", KafkaDistribution.CURRENT);
+    private static final List<String> RELEASES =
+            List.of("2.6.3", "3.5.2", "3.8.0", "3.9.2", "4.0.1", "4.1.2", KafkaDistribution.CURRENT);
 
     static ClusterChoice of(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
@@ -46,10 +47,10 @@ record ClusterChoice(KafkaRelease release, int retentionHours, boolean smallDisk
         return !release.isAtLeast(3, 8);
     }
 
-    /** The target of an upgrade. 3.8.0 is none, because it fails the check of known issues. */
+    /** The target of an upgrade. 3.8.0 is none, because it fails the check of known issues, and 3.9 and later go to the current release. */
     static Optional<KafkaRelease> after(KafkaRelease current) {
         return RELEASES.stream()
-                .filter(release -> !release.equals("3.8.0"))
+                .filter(release -> !List.of("3.8.0", "4.0.1", "4.1.2").contains(release))
                 .map(KafkaRelease::of)
                 .filter(release -> !current.isAtLeast(release.major(), release.minor()))
                 .findFirst();
@@ -73,6 +74,10 @@ record ClusterChoice(KafkaRelease release, int retentionHours, boolean smallDisk
             builder.layout(Layout.ZOOKEEPER).property("zookeeper.session.timeout.ms", "6000");
         } else {
             builder.property("broker.session.timeout.ms", "5000").property("broker.heartbeat.interval.ms", "500");
+        }
+        if (release.major() == 4 && release.minor() == 1) {
+            // Plans advise a restart only after the next snapshot (KAFKA-19497), which takes an hour by default.
+            builder.property("metadata.log.max.snapshot.interval.ms", "2000");
         }
         if (smallDisks) {
             // Moved replicas soon free their space, and a checkpoint soon notices a failed disk.

@@ -7,6 +7,7 @@ import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.LogDefaultNotes;
+import io.quorate.internal.MinIsrReplay;
 import io.quorate.internal.RetentionPins;
 import io.quorate.internal.text.Reasons;
 import io.quorate.topic.ConfigRisk;
@@ -60,18 +61,23 @@ final class ConfigRestoreRules {
         judged.keySet().removeAll(refused.keySet());
         judged.forEach(steps::accept);
         all(steps);
-        warnOfKafkaBugs(steps);
+        warnOfBrokerConfigs(steps);
     }
 
-    private void warnOfKafkaBugs(Steps steps) {
+    private void warnOfBrokerConfigs(Steps steps) {
         Map<String, Map<String, String>> ofBrokers = new HashMap<>();
         writes.forEach((of, values) -> {
             if (of.scope() == ConfigScope.BROKER) {
                 ofBrokers.put(of.scope().resource(of.name()).name(), values);
             }
         });
-        LogDefaultNotes.of(RetentionPins.of(target.state(), ofBrokers), target.state())
-                .forEach(note -> steps.warn(new RestoreItem.Other(SECTION, "broker configs"), note));
+        RetentionPins change = RetentionPins.of(target.state(), ofBrokers);
+        List<String> notes = new ArrayList<>(LogDefaultNotes.ofShorterRetention(change));
+        notes.addAll(LogDefaultNotes.of(change, target.state()));
+        if (ofBrokers.getOrDefault(RetentionPins.CLUSTER, Map.of()).containsKey(ElrImpact.CONFIG)) {
+            MinIsrReplay.note(target.state()).ifPresent(notes::add);
+        }
+        notes.forEach(note -> steps.warn(new RestoreItem.Other(SECTION, "broker configs"), note));
     }
 
     private void judge(ConfigScope scope, String name, String key, String value) {

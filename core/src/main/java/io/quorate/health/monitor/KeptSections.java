@@ -40,6 +40,8 @@ final class KeptSections {
     private final Kept<ConfigSet> clusterDefaults = new Kept<>();
     private final Kept<Map<Integer, List<LogDir>>> logDirs = new Kept<>();
 
+    private final Map<Integer, ConfigSet> staticLogDefaults = new HashMap<>();
+
     /** The topics whose configs are kept: one that was created again is a new one. */
     private final Map<String, Uuid> configured = new HashMap<>();
 
@@ -102,6 +104,7 @@ final class KeptSections {
         if (asked.contains(Section.BROKER_CONFIGS)) {
             brokersAsked.addAll(read.onlineBrokers());
             brokerConfigs.put(read.brokerConfigs(), at);
+            staticLogDefaults.putAll(read.staticLogDefaults());
             clusterDefaults.put(read.clusterDefaults(), at);
         }
         if (asked.contains(Section.LOG_DIRS)) {
@@ -175,6 +178,8 @@ final class KeptSections {
         state.clusterDefaults(shown(Section.BROKER_CONFIGS, clusterDefaults, read.clusterDefaults(), now));
         Set<Integer> online = read.onlineBrokers();
         brokersAsked.retainAll(online);
+        staticLogDefaults.keySet().retainAll(online);
+        state.staticLogDefaults(staticLogDefaults);
         state.brokerConfigs(only(online, shown(Section.BROKER_CONFIGS, brokerConfigs, read.brokerConfigs(), now)));
         state.logDirs(only(online, shown(Section.LOG_DIRS, logDirs, read.logDirs(), now)));
         Observed<Map<String, ConfigSet>> configs = shown(Section.TOPIC_CONFIGS, topicConfigs, read.topicConfigs(), now);

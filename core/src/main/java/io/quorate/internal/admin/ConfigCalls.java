@@ -184,19 +184,23 @@ public final class ConfigCalls {
 
     /** Adds the effective values of these configs on each online broker. */
     public ClusterState withBrokerValues(ClusterState state, Predicate<String> keys) {
-        Replies<Integer, ConfigSet> replies = describeBrokersWithSynonyms(state.onlineBrokers(), config -> {
-            Map<String, ConfigValue> values = new HashMap<>();
-            for (ConfigEntry entry : config.entries()) {
-                String value = configuredValue(entry);
-                if (value != null && keys.test(entry.name())) {
-                    values.put(entry.name(), new ConfigValue(value, source(entry.source())));
-                }
-            }
-            return brokerSet(config, values);
-        });
+        Replies<Integer, ConfigSet> replies =
+                describeBrokersWithSynonyms(state.onlineBrokers(), config -> inUse(config, keys));
         return state.toBuilder()
                 .brokerConfigs(replies.observed(nodeId -> "configs of broker " + nodeId))
                 .build();
+    }
+
+    /** The values with which a broker runs. {@link #bySource} also has the dynamic values that it rejected. */
+    public static ConfigSet inUse(Config config, Predicate<String> keys) {
+        Map<String, ConfigValue> values = new HashMap<>();
+        for (ConfigEntry entry : config.entries()) {
+            String value = configuredValue(entry);
+            if (value != null && keys.test(entry.name())) {
+                values.put(entry.name(), new ConfigValue(value, source(entry.source())));
+            }
+        }
+        return brokerSet(config, values);
     }
 
     /** The selected values of a broker, and the keys by which {@link BrokerRelease} recognizes its release. */

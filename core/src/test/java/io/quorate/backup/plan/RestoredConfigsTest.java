@@ -4,8 +4,12 @@ package io.quorate.backup.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.topic.Risk;
@@ -120,6 +124,33 @@ class RestoredConfigsTest {
         assertThat(warned.facts()).isEqualTo(quiet.facts());
         assertThat(List.of(warned.describe(), warned.toJson(), warned.findings().toString()))
                 .allSatisfy(text -> assertThat(text).contains(key + ": records older than retention.ms"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"720, true", "-1, true", "72, false", "24, false"})
+    void anEmptyTargetWarnsOfAShorterRetentionAndOfAnUnsafeRestart(String hours, boolean shorter) {
+        source.topics.clear();
+        target.topics.clear();
+        set(
+                source,
+                ConfigScope.BROKER,
+                ConfigScope.EVERY_BROKER,
+                Map.of("log.retention.ms", "259200000", "min.insync.replicas", "1"));
+        var file =
+                new ConfigSet(Map.of("log.retention.hours", new ConfigValue(hours, ConfigValue.Source.STATIC_BROKER)));
+        var state = target.state().toBuilder()
+                .brokerConfigs(Observed.present(Map.of(1, file)))
+                .features(Observed.present(new ClusterFeatures(Map.of("metadata.version", 27, ElrImpact.FEATURE, 1))))
+                .build();
+
+        RestorePlan plan = RestorePlanner.plan(
+                source.backup(),
+                new RestoreTarget(state, target.backup(), Map.of(), Map.of()),
+                RestoreOptions.defaults());
+
+        assertThat(plan.writes()).hasSize(1);
+        assertThat(plan.describe().contains("The default retention falls")).isEqualTo(shorter);
+        assertThat(plan.describe()).contains("KAFKA-19497");
     }
 
     private RestorePlan plan() {

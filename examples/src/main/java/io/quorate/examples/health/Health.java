@@ -70,6 +70,11 @@ public final class Health implements Callable<Integer> {
     private boolean visibleTopicsOnly;
 
     @Option(
+            names = "--accept-retention-at-risk",
+            description = "for Kafka 3.7.2 and 3.8.1, which have the fix of KAFKA-17584")
+    private boolean acceptRetentionAtRisk;
+
+    @Option(
             names = "--ignore",
             split = ",",
             paramLabel = "SECTION,...",
@@ -165,6 +170,9 @@ public final class Health implements Callable<Integer> {
     private HealthPolicy.Builder policy() {
         try {
             HealthPolicy.Builder policy = HealthPolicy.builder().ignoring(ignored.toArray(HealthSection[]::new));
+            if (acceptRetentionAtRisk) {
+                policy.acceptRetentionAtRisk();
+            }
             return visibleTopicsOnly ? policy.visibleTopicsOnly() : policy;
         } catch (IllegalArgumentException e) {
             throw bad("--ignore: " + e.getMessage());

@@ -170,6 +170,8 @@ public final class DurabilityPlanner {
         }
         KafkaBugWarnings.ofMoves(growth.steps().stream().flatMap(step -> step.moves().stream()), state)
                 .ifPresent(notes::add);
+        // A broker that receives nothing still applies its min ISR.
+        ReceiverRetention.ignoringDefaults(state, state::onlineBrokers).forEach(found -> notes.add(found.describe()));
         for (var found : ReceiverRetention.of(
                 state,
                 () -> Handover.of(state, DurabilityPlan.moves(steps), DurabilityPlan.elections(steps)),

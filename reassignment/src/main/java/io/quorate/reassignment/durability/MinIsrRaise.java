@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.LogDefaultNotes;
+import io.quorate.internal.MinIsrReplay;
 import io.quorate.internal.RetentionPins;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +72,9 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                         Map.of(ElrImpact.CONFIG, String.valueOf(wanted)));
             }
         });
-        return LogDefaultNotes.of(RetentionPins.of(state, writes), state);
+        List<String> notes = new ArrayList<>(LogDefaultNotes.of(RetentionPins.of(state, writes), state));
+        MinIsrReplay.note(state).ifPresent(note -> notes.add("A restart may be unsafe: " + note + "."));
+        return notes;
     }
 
     /** A topic left as it is that takes its value from the default, and would stop at the loss of one broker with it. */

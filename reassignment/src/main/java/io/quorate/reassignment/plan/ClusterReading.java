@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -141,11 +143,12 @@ final class ClusterReading {
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
         }
         ReassignmentPlan elected = Elections.addTo(plan, state);
-        for (var found : ReceiverRetention.of(
-                state,
-                () -> Handover.of(state, plan.moves(), elected.elections().keySet()),
-                request.dataLossAllowedOn(),
-                oldestRecords)) {
+        Supplier<Stream<Handover>> handovers =
+                () -> Handover.of(state, plan.moves(), elected.elections().keySet());
+        ReceiverRetention.ignoringDefaults(
+                        state, () -> handovers.get().map(Handover::receiver).collect(Collectors.toSet()))
+                .forEach(found -> warnings.add(new PlanWarning(PlanWarning.Kind.RECEIVER_SETTINGS, found.describe())));
+        for (var found : ReceiverRetention.of(state, handovers, request.dataLossAllowedOn(), oldestRecords)) {
             if (found.refuses()) {
                 problems.add(new PlanProblem.UnusableBroker(found.broker(), found.reason()));
             } else {

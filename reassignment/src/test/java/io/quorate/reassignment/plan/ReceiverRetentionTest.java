@@ -8,6 +8,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
+import io.quorate.reassignment.durability.DurabilityPlanner;
+import io.quorate.reassignment.durability.DurabilityPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -138,6 +140,22 @@ class ReceiverRetentionTest {
                                 + " request or policy.");
         assertFinds(StoredPlan.restore(allowed.toJson(), state, this::oldest), 0, 1);
         assertThatThrownBy(() -> allowed.requireSameAs(unasked)).hasMessageContaining("data loss on broker 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "3, 0"})
+    void movesNameAReceiverThatIgnoresTheDefaultsAndDurabilityNamesAnyBroker(int broker, int warnings) {
+        set(broker, "num.io.threads=8");
+        var threads = new ConfigValue("32", ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT);
+        state = state.toBuilder()
+                .clusterDefaults(Observed.present(new ConfigSet(Map.of("num.io.threads", threads))))
+                .build();
+
+        assertFinds(plan(REPLACE), 0, warnings);
+        assertThat(DurabilityPlanner.targeting(DurabilityPolicy.builder().build())
+                        .plan(state)
+                        .describe())
+                .contains("Broker " + broker + ": it does not use");
     }
 
     private void keepThirtyDaysExceptOn2() {

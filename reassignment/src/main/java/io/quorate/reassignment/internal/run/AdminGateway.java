@@ -151,7 +151,8 @@ public final class AdminGateway implements ClusterGateway {
     @Override
     public Map<Integer, BrokerSettings> brokerSettings(Set<Integer> brokers) {
         return calls.configs()
-                .describeBrokersWithSynonyms(brokers, config -> new BrokerSettings(ConfigCalls.bySource(config)))
+                .describeBrokersWithSynonyms(
+                        brokers, config -> BrokerSettings.of(ConfigCalls.inUse(config, key -> true)))
                 .observed(String::valueOf)
                 .orElse(Map.of());
     }

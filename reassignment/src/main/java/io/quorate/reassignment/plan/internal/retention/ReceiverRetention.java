@@ -8,6 +8,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.BrokerRelease;
 import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.IgnoredDefaults;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.RetentionReset;
 import io.quorate.internal.config.InheritedChange;
@@ -112,6 +113,22 @@ public final class ReceiverRetention {
                         state, handovers.get(), topics -> state.topicConfigs().orElse(Map.of()), oldestRecords);
     }
 
+    /** Warns of the receivers that do not use the cluster's dynamic defaults. The supplier is called only if any broker does not. */
+    public static List<Difference> ignoringDefaults(ClusterState state, Supplier<Set<Integer>> receivers) {
+        Map<Integer, List<String>> lacking = IgnoredDefaults.byBroker(state);
+        if (!lacking.isEmpty()) {
+            lacking.keySet().retainAll(receivers.get());
+        }
+        return lacking.entrySet().stream()
+                .map(broker -> new Difference(
+                        broker.getKey(),
+                        "it does not use the cluster's dynamic " + Text.list(broker.getValue())
+                                + ", so a run may stall, and its replicas have other settings. First "
+                                + IgnoredDefaults.REMEDY + ".",
+                        false))
+                .toList();
+    }
+
     /** Whether all brokers keep the same records. */
     public boolean isUniform() {
         return values.values().stream().distinct().count() <= 1 && (reset.isEmpty() || reset.equals(values.keySet()));
@@ -207,13 +224,18 @@ public final class ReceiverRetention {
         String kept = cause.kept().orElseThrow();
         String topics = Text.named("topic", topics(handovers.stream()));
         boolean refuses = cause.loses() && !allowed.contains(cause.receiver());
+        // A broker that rejected the cluster's default still names it as the source, and rejects its own value too.
+        String remedy = !cause.isReset() && isClusterDefault(cause.receiver(), has) && isClusterDefault(leader, wanted)
+                ? "One of them does not use the cluster's default: " + IgnoredDefaults.REMEDY
+                : "Set " + (has.key().equals(wanted.key()) ? wanted.text() : strongest + "=" + kept)
+                        + (has.isDynamic()
+                                ? " as its dynamic config, which overrides its file"
+                                : " in its file and restart it");
         String reason = "with " + has.text() + (cause.loses() ? ", it would" : ", it may")
                 + (rejects ? " reject" : " delete")
                 + " records of " + topics
                 + " that broker " + leader + (rejects ? " accepts" : " keeps") + " with " + wanted.text()
-                + ". Set "
-                + (has.key().equals(wanted.key()) ? wanted.text() : strongest + "=" + kept)
-                + (has.isDynamic() ? " as its dynamic config, which overrides its file" : " in its file and restart it")
+                + ". " + remedy
                 + ", or set " + cause.key() + "=" + kept + " on each topic."
                 + (refuses
                         ? " To accept the loss, add allowDataLossOn(Set.of(" + cause.receiver()
@@ -224,6 +246,12 @@ public final class ReceiverRetention {
     }
 
     private record Setting(String key, String text, boolean isDynamic) {}
+
+    private boolean isClusterDefault(int node, Setting setting) {
+        return Objects.requireNonNull(brokers.get(node))
+                .at(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, setting.key())
+                .isPresent();
+    }
 
     /** The synonym that applies, as the broker has it. */
     private Setting setting(int node, String brokerKey) {
