@@ -54,7 +54,17 @@ public final class IgnoredDefaults {
         }
         return value.source() != ConfigValue.Source.DYNAMIC_BROKER
                 && !value.isHidden()
-                && !BrokerSettings.same(value.value(), expected);
+                && !BrokerSettings.same(value.value(), expected)
+                && !isRounded(value.value(), expected);
+    }
+
+    /** A broker reports a config of type double with less precision than it may have been written with. */
+    private static boolean isRounded(String inUse, String expected) {
+        try {
+            return inUse.contains(".") && Double.valueOf(inUse).equals(Double.valueOf(expected));
+        } catch (NumberFormatException e) {
+            return false;
+        }
     }
 
     /** Says what a broker lacks, without the {@link #REMEDY}. */

@@ -58,6 +58,7 @@ class BrokerSettingsFindingsTest {
         "num.io.threads=32, DYNAMIC_BROKER, num.io.threads=8, false",
         "log.retention.ms=-1, DYNAMIC_CLUSTER_DEFAULT, log.retention.hours=168, true",
         "log.cleaner.min.cleanable.ratio=.50, DYNAMIC_CLUSTER_DEFAULT, log.cleaner.min.cleanable.ratio=0.5, false",
+        "a.double=9223372036854775807, DYNAMIC_CLUSTER_DEFAULT, a.double=9.223372036854776E18, false",
         "of.a.later.release=1, STATIC_BROKER, num.io.threads=8, false"
     })
     void aBrokerThatLacksADefaultDegradesTheCluster(String defaults, Source source, String inUse, boolean reported) {

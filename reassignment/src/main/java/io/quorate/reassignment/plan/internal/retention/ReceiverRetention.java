@@ -224,8 +224,10 @@ public final class ReceiverRetention {
         String kept = cause.kept().orElseThrow();
         String topics = Text.named("topic", topics(handovers.stream()));
         boolean refuses = cause.loses() && !allowed.contains(cause.receiver());
-        // A broker that rejected the cluster's default still names it as the source, and rejects its own value too.
-        String remedy = !cause.isReset() && isClusterDefault(cause.receiver(), has) && isClusterDefault(leader, wanted)
+        // The leader's cluster default should also apply to a receiver that has no value of its own.
+        String remedy = !cause.isReset()
+                        && isFrom(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, leader, wanted)
+                        && !isFrom(ConfigValue.Source.DYNAMIC_BROKER, cause.receiver(), has)
                 ? "One of them does not use the cluster's default: " + IgnoredDefaults.REMEDY
                 : "Set " + (has.key().equals(wanted.key()) ? wanted.text() : strongest + "=" + kept)
                         + (has.isDynamic()
@@ -247,9 +249,9 @@ public final class ReceiverRetention {
 
     private record Setting(String key, String text, boolean isDynamic) {}
 
-    private boolean isClusterDefault(int node, Setting setting) {
+    private boolean isFrom(ConfigValue.Source source, int node, Setting setting) {
         return Objects.requireNonNull(brokers.get(node))
-                .at(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT, setting.key())
+                .at(source, setting.key())
                 .isPresent();
     }
 
