@@ -35,7 +35,7 @@ public final class AddBrokerTool {
                 cancel.setDaemon(true);
                 cancel.start();
                 System.out.println("Press Enter to cancel and roll back");
-                run.await(Duration.ofDays(1)).requireSuccess(); // also throws if you cancelled
+                run.await(Duration.ofDays(3)).requireSuccess(); // also throws if you cancelled
             }
         }
     }
