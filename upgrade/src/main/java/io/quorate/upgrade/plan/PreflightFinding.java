@@ -5,6 +5,7 @@ import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
+import io.quorate.result.Finding.Level;
 import io.quorate.upgrade.plan.internal.Victims;
 import java.util.List;
 import java.util.Locale;
@@ -68,9 +69,10 @@ public record PreflightFinding(
             // A list of things to do, so none is left out.
             return verdict + ":\n    - " + String.join("\n    - ", saw) + (remedy.isEmpty() ? "" : "\n    " + remedy);
         }
+        List<String> lines = saw.stream().map(PreflightFinding::shortened).toList();
         String found = Victims.areNamedBy(check) && saw.size() > SHOWN
-                ? String.join(";\n    ", Victims.merged(saw))
-                : Text.clauses(saw, SHOWN);
+                ? String.join(";\n    ", Victims.merged(lines))
+                : Text.clauses(lines, SHOWN);
         String text = verdict
                 + (found.isEmpty() ? "" : ": " + found)
                 + (remedy.isEmpty() ? "" : (found.isEmpty() || found.endsWith(".") ? " " : ". ") + remedy);
@@ -93,5 +95,12 @@ public record PreflightFinding(
     static List<String> topicsIn(String line) {
         int at = line.lastIndexOf(TOPICS);
         return at < 0 ? List.of() : List.of(line.substring(at + TOPICS.length()).split(", ", -1));
+    }
+
+    private static String shortened(String line) {
+        List<String> topics = topicsIn(line);
+        return topics.size() <= Victims.NAMED
+                ? line
+                : line.substring(0, line.lastIndexOf(TOPICS)) + TOPICS + Text.list(topics, Victims.NAMED);
     }
 }

@@ -86,8 +86,7 @@ final class SettingRisks {
 
     List<String> warnings() {
         List<String> warnings = new ArrayList<>(ofBrokers);
-        others.forEach((text, topics) ->
-                warnings.add(text + " (" + Text.plural(topics.size(), "topic ", "topics ") + Text.and(topics) + ")"));
+        others.forEach((text, topics) -> warnings.add(text + " (" + Text.named("topic", topics) + ")"));
         return warnings;
     }
 

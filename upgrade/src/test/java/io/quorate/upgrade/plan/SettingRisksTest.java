@@ -440,7 +440,7 @@ class SettingRisksTest {
     }
 
     @Test
-    void theTextNamesEveryTopicThatLosesRecords() {
+    void onlyTheTextShortensTheListOfTopics() {
         List<String> topics = IntStream.range(0, 2000).mapToObj(i -> "t" + i).toList();
         var finding = new PreflightFinding(
                 PreflightCheck.DATA_LOSS,
@@ -449,7 +449,7 @@ class SettingRisksTest {
                 "Keep the old value.",
                 Optional.empty());
 
-        assertThat(finding.describe()).endsWith(String.join(", ", topics) + ". Keep the old value.");
+        assertThat(finding.describe()).contains("Topics: t0, t1").endsWith("t99 and 1900 more. Keep the old value.");
         assertThat(SettingRisks.topics(finding)).hasSize(2000);
         assertThat(new PreflightReport(List.of(finding)).toJson()).contains("t1999");
     }

@@ -410,14 +410,14 @@ class UpgradePlannerTest {
     }
 
     @Test
-    void everyTopicThatARestartInterruptsIsNamedWithItsValues() {
+    void aTopicWithOtherValuesIsNamedAmongManyThatARestartInterrupts() {
         Sketch sketch = combined(30);
         List<String> names = IntStream.range(100, 400).mapToObj(i -> "logs" + i).toList();
         names.forEach(name -> sketch.topic(name, 1).partition(name, 1));
         UpgradePlan plan = to43(sketch.topic("payments", 2).partition("payments", 1, 2), "4.3.0");
 
         assertThat(List.of(plan.describe(), UpgradePlanReport.of(plan).html())).allSatisfy(text -> assertThat(text)
-                .contains(names)
+                .contains("logs100, logs101", "logs199 and 200 more")
                 .contains("payments has 2 replicas and min.insync.replicas=2")
                 .containsOnlyOnce("has 1 replica"));
     }

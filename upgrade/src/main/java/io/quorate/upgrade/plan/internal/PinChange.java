@@ -114,6 +114,6 @@ public record PinChange(String scope, String key, long from, long to) {
         return "quorate.configs().apply(quorate.configs().plan(ConfigUpdate.of(Configs."
                 + (scope.equals(CLUSTER) ? "cluster()" : "broker(" + scope + ")") + ").set(\"" + key + "\", \"" + millis
                 + "\")"
-                + (scope.equals(CLUSTER) ? ".keepBrokerOverrides()" : "") + "))";
+                + (scope.equals(CLUSTER) ? ".keepBrokerOverrides()" : "") + ")).requireSuccess()";
     }
 }

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan.internal;
 
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.PreflightCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The findings that name topics which may lose records or availability. An approver must see all of them. */
+/** The findings that name topics which may lose records or availability. An approver must see each different one. */
 public final class Victims {
+    /** Of the topics with an equal change, this many are named, and the rest counted. */
+    public static final int NAMED = 100;
+
     private Victims() {}
 
     public static boolean areNamedBy(PreflightCheck check) {
@@ -18,7 +22,7 @@ public final class Victims {
         };
     }
 
-    /** Merges lines of the form "TOPIC has ..." that differ only in the topic, and keeps every name. */
+    /** Merges lines of the form "TOPIC has ..." that differ only in the topic. */
     public static List<String> merged(List<String> lines) {
         Map<String, List<String>> topics = new LinkedHashMap<>();
         for (String line : lines.stream().distinct().toList()) {
@@ -28,7 +32,7 @@ public final class Victims {
         }
         List<String> merged = new ArrayList<>();
         topics.forEach(
-                (text, names) -> merged.add((names.size() > 1 ? "each of " : "") + String.join(", ", names) + text));
+                (text, names) -> merged.add((names.size() > 1 ? "each of " : "") + Text.list(names, NAMED) + text));
         return merged;
     }
 }
