@@ -107,7 +107,7 @@ class PinnedRetentionIT {
                     .canarySoak(Duration.ZERO);
             assertThat(upgrades.plan(restart(ConfigChange.setting("log.retention.hours", "800")))
                             .describe())
-                    .contains("has the dynamic value " + RETENTION);
+                    .contains("the run also changes the dynamic " + RETENTION);
 
             upgrades.start(upgrades.plan(restart(ConfigChange.setting(RETENTION, "2592000000"))))
                     .await(LIMIT)
