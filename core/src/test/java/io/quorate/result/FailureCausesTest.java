@@ -82,4 +82,10 @@ class FailureCausesTest {
         assertThat(Reasons.decisive(List.of(consent, "open transaction"))).containsExactly("open transaction");
         assertThat(Reasons.decisiveOfTyped(Stream.of("waits for it", consent))).containsExactly(consent);
     }
+
+    @Test
+    void aCauseKeepsTheReasonThatFollowsAHeading() {
+        assertThat(Reasons.cause(Reasons.notAllowed("Refused:\n  first\n  second")))
+                .hasMessage("Refused: first");
+    }
 }

@@ -95,9 +95,15 @@ public final class Reasons {
     /** The exception that the message stands for, if any. Its own message is an untyped copy of the first line, which ends the chain. */
     public static @Nullable Throwable cause(String message) {
         Function<String, Throwable> type = TYPES.get(new Key(message));
-        return type == null
-                ? null
-                : type.apply(new String(message.lines().findFirst().orElse("")));
+        return type == null ? null : type.apply(new String(headline(message)));
+    }
+
+    /** A first line that ends in a colon says nothing without the next. */
+    private static String headline(String message) {
+        return message.replaceFirst("\\A(.*:)\\R\\s*", "$1 ")
+                .lines()
+                .findFirst()
+                .orElse("");
     }
 
     private static Throwable create(Class<? extends Throwable> type, String message) {

@@ -73,8 +73,8 @@ public final class Repeats {
             long total = own.stream().mapToLong(amount).sum();
             String sum = own.size() == 1
                     ? ""
-                    : " [the most of " + own.size() + " partitions; " + total + " in total for " + victim.apply(worst)
-                            + "]";
+                    : " [none of " + own.size() + " partitions has more; " + total + " in total for "
+                            + victim.apply(worst) + "]";
             losses.add(new Loss(
                     victim.apply(worst),
                     List.of(kind.apply(worst), amount.applyAsLong(worst), total),
