@@ -15,14 +15,14 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Which reassignments were cancelled, and why the others were not.
+ * The result of a cancellation: it lists the cancelled reassignments, and explains why the others were not cancelled.
  *
  * @param cancelled the partitions that were seen with their original replicas afterwards. Kafka does not keep the original order, so the
- *     preferred leader may be another one
+ *     preferred leader may have changed
  * @param notInProgress the partitions that had no reassignment to cancel
- * @param failures what was refused, failed or could not be confirmed, and reassignments that completed first
- * @param throttles the throttles on the topics and brokers of the cancelled reassignments that no reassignment in progress needs. They are still
- *     set, because their owner may be about to start more; {@link io.quorate.reassignment.throttle.ThrottleJanitor#sweep} removes them
+ * @param failures the cancellations that were refused, failed, could not be confirmed, or came after the reassignment had completed
+ * @param throttles the unused throttles on the topics and brokers of the cancelled reassignments. These throttles are still set, because
+ *     their owner may be about to start more reassignments; {@link io.quorate.reassignment.throttle.ThrottleJanitor#sweep} removes them
  */
 public record CancellationResult(
         List<TopicPartition> cancelled,

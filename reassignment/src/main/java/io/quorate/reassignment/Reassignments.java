@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Moves replicas and leaders between brokers: {@code plan} shows what would move, {@code start} moves it while clients continue
+ * Moves replicas and leaders between brokers: {@code plan} computes the moves, and {@code start} executes them while clients continue
  * working.
  *
  * <pre>{@code
@@ -51,13 +51,14 @@ import org.apache.kafka.common.TopicPartition;
  * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofDays(3)).requireSuccess();
  * }</pre>
  *
- * <p>Each setting returns a new instance, and applies to both kinds of plan. For timeouts and other settings, use {@link
- * ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
+ * <p>Each setting returns a new instance, and applies to both reassignment plans and durability plans. For timeouts and other settings, use
+ * {@link ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
  *
  * <p>A plan is refused if it gives a replica or leadership to a broker whose retention time, retention size or cleanup policy would delete
- * records that the leader keeps; see {@link ReassignmentRequest.Builder#allowDataLossOn}. A difference without such a record is a warning,
- * and configs or offsets that cannot be read refuse nothing. A run repeats the check as it goes, with settings up to a minute old: it
- * then cancels its copies and stops. A rollback is not checked.
+ * records that the leader keeps; see {@link ReassignmentRequest.Builder#allowDataLossOn}. If these settings differ but would delete no
+ * existing record, the plan only has a warning. Unreadable configs or offsets do not make this check fail. A run repeats the check while it
+ * moves replicas, using settings that are up to a minute old. If the check fails, the run cancels its copies and stops. A rollback is not
+ * checked.
  *
  * <p>Needs Kafka 2.4. Immutable and thread-safe.
  */
@@ -93,7 +94,8 @@ public final class Reassignments {
     }
 
     /**
-     * Sets the journal with which another process adopts the copies and restores the throttle after a crash. By default, each run has its own in-memory journal. One run at a time owns the journal of a cluster.
+     * Sets the journal that lets another process continue the moves and restore the original throttle configs after a crash. By default,
+     * each run has its own in-memory journal. One run at a time owns the journal of a cluster.
      *
      * @param journal the journal
      * @return a copy with this setting
@@ -104,7 +106,8 @@ public final class Reassignments {
     }
 
     /**
-     * Sets the listener, replacing any earlier one. For a durability plan, it receives replica moves and waits for the time window.
+     * Sets the listener, replacing any earlier one. For a durability plan, the listener receives the events about replica moves and about
+     * waiting for the time window.
      *
      * @param listener called on the thread of the run
      * @return a copy with this setting
@@ -117,7 +120,7 @@ public final class Reassignments {
     /**
      * Sets the hours in which runs may change the cluster. If not set, all day.
      *
-     * @param window outside it nothing is started, and running copies are throttled even if no throttle is set
+     * @param window the allowed hours. Outside these hours, nothing is started, and running copies are throttled even if no throttle is set
      * @return a copy with this setting
      */
     public Reassignments window(TimeWindow window) {
@@ -126,7 +129,7 @@ public final class Reassignments {
     }
 
     /**
-     * Sets how much is copied at the same time, for example one topic. If not set, {@link AdmissionLimits#defaults()}.
+     * Sets how much is copied at the same time, for example only one topic at a time. If not set, {@link AdmissionLimits#defaults()}.
      *
      * @param limits the limits
      * @return a copy with this setting
@@ -137,10 +140,10 @@ public final class Reassignments {
     }
 
     /**
-     * Reads the cluster and plans the moves that reach a goal and spread each topic. Changes nothing.
+     * Reads the cluster and plans the moves that reach a goal and spread each topic over the brokers. Changes nothing.
      *
-     * @param goal what to reach, for example {@link ReassignmentGoal.AddBrokers}
-     * @return what would move and why; a plan that cannot be executed has {@link ReassignmentPlan#problems}
+     * @param goal the goal, for example {@link ReassignmentGoal.AddBrokers}
+     * @return the moves and their reasons; a plan that cannot be executed has {@link ReassignmentPlan#problems}
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -152,7 +155,7 @@ public final class Reassignments {
      * Reads the cluster and plans with a topic filter or custom limits. Changes nothing.
      *
      * @param request the goal, the topics that may move, and the constraints
-     * @return what would move and why; a plan that cannot be executed has {@link ReassignmentPlan#problems}
+     * @return the moves and their reasons; a plan that cannot be executed has {@link ReassignmentPlan#problems}
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -165,9 +168,9 @@ public final class Reassignments {
     }
 
     /**
-     * Reads the cluster and plans how to make it survive the loss of a broker: controllers, replicas and {@code
-     * min.insync.replicas}, in a safe order. Changes nothing. If a node that the policy retires still seems to run, it waits up to
-     * 10 s, because Kafka takes that long to notice that a node has stopped.
+     * Reads the cluster and plans how to make it survive the loss of a broker. The plan changes controllers, replicas and
+     * {@code min.insync.replicas} in a safe order. Changes nothing. If a node that the policy retires still seems to run, this method waits
+     * up to 10 s, because Kafka takes that long to notice that a node has stopped.
      *
      * @param policy how durable the cluster should be; the defaults are 3 replicas, 2 of them in sync, and 3 controllers
      * @return the steps; a plan that cannot be executed has {@link DurabilityPlan#problems}
@@ -186,14 +189,19 @@ public final class Reassignments {
     }
 
     /**
-     * Reads back a plan that another process made, and checks it against the cluster. Changes nothing. It has the same goal, and the same
-     * moves except those of topics that were deleted. A run that empties a broker or a log dir also moves what was created there since. A
-     * topic filter is stored as the topics that it matched, so a later topic is out of scope. If the goal is about whole brokers, such as a
-     * decommission, a later topic on them refuses a plan with a filter, because the filter might match it.
+     * Reads back a plan that another process made, and checks it against the cluster. Changes nothing. The restored plan has the same goal
+     * and the same moves, except for the moves of deleted topics. A run that empties a broker or a log dir also moves the replicas that
+     * were created there after planning.
+     *
+     * <p>A topic filter is stored as the names of the topics that it matched, so topics that were created later are out of scope. Some
+     * goals, such as a decommission, cover whole brokers. A plan with such a goal and a filter is refused if a new topic has replicas on
+     * those brokers, because the original filter might have matched the new topic.
      *
      * @param json the result of {@link ReassignmentPlan#toJson()}
-     * @return the plan, with the same fingerprint; with problems if the cluster could not be read completely, or a receiver would delete records
-     * @throws io.quorate.result.PlanChangedException if a partition or a receiving broker has changed, or the moves no longer reach the goal
+     * @return the plan, with the same fingerprint. It has problems if the cluster could not be read completely, or a receiving broker would
+     *     delete records
+     * @throws io.quorate.result.PlanChangedException if a partition or a receiving broker has changed, or the moves no longer reach the
+     *     goal
      * @throws IllegalArgumentException if it is not the JSON of an executable reassignment plan
      */
     public ReassignmentPlan restorePlan(String json) {
@@ -204,7 +212,7 @@ public final class Reassignments {
      * Reads back a durability plan that another process made, and checks it against the cluster. Changes nothing.
      *
      * @param json the result of {@link DurabilityPlan#toJson()}
-     * @return the plan, with the same fingerprint unless one of its topics was deleted; or one with problems
+     * @return the plan, with the same fingerprint unless one of its topics was deleted; or a plan with problems
      * @throws io.quorate.result.PlanChangedException if the policy now needs other steps
      * @throws IllegalArgumentException if it is not the JSON of an executable durability plan
      */
@@ -219,7 +227,7 @@ public final class Reassignments {
     /**
      * Starts executing a plan on a new thread. Changes the cluster.
      *
-     * @param plan what to move
+     * @param plan the plan to execute
      * @return a handle to await, pause or cancel the run
      * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems or cannot be executed now
      * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
@@ -253,33 +261,35 @@ public final class Reassignments {
     }
 
     /**
-     * Resumes the unfinished run from the {@linkplain #journal journal} alone: one that was killed, detached or has failed. It
-     * keeps its goal, its id, its reroutes and a cancellation. It also keeps its throttle and its window, unless this instance sets
-     * others; the limits are always those of this instance. To give such a run up, or after one that
-     * ended {@code INCOMPLETE}, plan again. Throws what {@link #start(ReassignmentPlan)} throws.
+     * Resumes a run that was killed, was detached or has failed, using only the {@linkplain #journal journal}. The run keeps its goal, its
+     * id and any moves that it redirected to other brokers. A run that was being cancelled continues its rollback. The run also keeps its
+     * throttle and time window, unless this instance sets new ones. The admission limits always come from this instance. To abandon the
+     * run, or to continue after an {@code INCOMPLETE} result, make a new plan. This method throws the same exceptions as
+     * {@link #start(ReassignmentPlan)}.
      *
-     * <p>It blocks until the claims of a killed process have expired (30 s by default), as does every start while the journal has an
-     * unfinished run. A claim that is renewed meanwhile, or has more than 5 minutes left, refuses the run.
+     * <p>A run claims its brokers, so that other Quorate tools leave them alone. This method blocks until the claims of a killed process
+     * have expired (30 s by default). {@code start} blocks in the same way while the journal has an unfinished run. The run is refused if a
+     * claim is renewed during the wait, or has more than 5 minutes left.
      *
-     * <p>If there is no such run, it restores the throttles and cordons that earlier runs had to leave on brokers that were offline.
+     * <p>If there is no run to resume, this method cleans up the throttles and cordons that earlier runs had to leave on offline brokers.
      *
      * @return the run; empty if there is none
-     * @throws io.quorate.reassignment.journal.JournalOwnershipException if its process is alive
-     * @throws io.quorate.reassignment.execute.PlanRejectedException if it is a durability run, or has just ended
+     * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
+     * @throws io.quorate.reassignment.execute.PlanRejectedException if the run is a durability run, or has just ended
      */
     public Optional<ReassignmentExecution> resume() {
         return executor().resume();
     }
 
     /**
-     * Resumes a durability run that ended while it moved replicas, from the journal alone. In its other steps, it leaves nothing behind and
-     * has no entry in the journal: plan again.
+     * Resumes a durability run that was interrupted while it moved replicas, using only the journal. A run that was interrupted in any
+     * other step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
      *
-     * <p>Copies to a dead broker go to another one. If that broker already has finished replicas, the run is refused: start the broker and
-     * resume, or decommission it with the same journal and plan again.
+     * <p>Copies to a dead broker are redirected to another broker. If the dead broker already holds fully copied replicas, the run is
+     * refused. In that case, start the broker and resume, or decommission it with the same journal and plan again.
      *
      * @return the run; empty if there is none
-     * @throws io.quorate.reassignment.journal.JournalOwnershipException if its process is alive
+     * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
      * @throws io.quorate.reassignment.execute.StalePlanException if the policy now needs steps that the plan did not have
      */
     public Optional<DurabilityExecution> resumeDurability() {
@@ -296,8 +306,8 @@ public final class Reassignments {
     }
 
     /**
-     * Lists the reassignments in progress, whoever started them, like {@code kafka-reassign-partitions.sh --list}. Changes nothing. Needs {@code
-     * DESCRIBE} on the cluster.
+     * Lists the reassignments in progress, whoever started them, like {@code kafka-reassign-partitions.sh --list}. Changes nothing. Needs
+     * {@code DESCRIBE} on the cluster.
      *
      * @return the reassignments, sorted by partition, or why they could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -313,16 +323,16 @@ public final class Reassignments {
      * Cancels reassignments, whoever started them: the partitions go back to their original replicas. To stop a run of your own, use {@link
      * ReassignmentExecution#cancel()}.
      *
-     * <p>A reassignment is left alone if it now has another target, or if fewer than {@code min.insync.replicas} of the original replicas are in
-     * sync. No throttle is changed; the result lists those that are left. Needs {@code ALTER} on the cluster and {@code DESCRIBE} on the topics,
-     * and uses {@code DESCRIBE_CONFIGS} on both.
+     * <p>A reassignment is left alone if it now has another target, or if fewer than {@code min.insync.replicas} of the original replicas
+     * are in sync. No throttle is changed; the result lists the throttles that remain. Needs {@code ALTER} on the cluster and
+     * {@code DESCRIBE} on the topics, and uses {@code DESCRIBE_CONFIGS} on the cluster and the topics.
      *
-     * <p>With fewer in sync, Kafka would block producers, or hold an unclean election where the topic allows that. If
-     * the config cannot be read, all must be in sync. Kafka does not restore the order of the original replicas. With ZooKeeper,
-     * Kafka 2.6 to 3.4.0 leaves the cancelled copies on disk (KAFKA-13972).
+     * <p>With too few original replicas in sync, a cancellation would block producers, or cause an unclean leader election if the topic
+     * allows one. If {@code min.insync.replicas} cannot be read, all original replicas must be in sync. Kafka does not restore the order of
+     * the original replicas. With ZooKeeper, Kafka 2.6 to 3.4.0 leaves the cancelled copies on disk (KAFKA-13972).
      *
      * @param reassignments entries from {@link #list()}; if empty, nothing is cancelled
-     * @return what was cancelled, and why the rest was not
+     * @return the cancelled reassignments, and the reasons why the others were not cancelled
      * @throws io.quorate.observe.ClusterObservationException if no broker answers; nothing was changed
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -335,7 +345,7 @@ public final class Reassignments {
      * {@link #cancel(Collection)}. Completed reassignments are not rolled back, and moves between the log dirs of a broker continue.
      *
      * @param assignment the file that was executed
-     * @return what was cancelled, and why the rest was not
+     * @return the cancelled reassignments, and the reasons why the others were not cancelled
      * @throws io.quorate.observe.ClusterObservationException if no broker answers; nothing was changed
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -344,8 +354,8 @@ public final class Reassignments {
     }
 
     /**
-     * Checks that the partitions of a JSON file have the replicas, replica order and log dirs that it specifies, like {@code kafka-reassign-partitions.sh
-     * --verify}. Changes nothing: unlike the script, it removes no throttle.
+     * Checks that the partitions of a JSON file have the replicas, replica order and log dirs that it specifies, like
+     * {@code kafka-reassign-partitions.sh --verify}. Changes nothing: unlike the script, it removes no throttle.
      *
      * @param assignment the file that was executed
      * @return a success if everything matches and none of the partitions is being reassigned; otherwise the differences

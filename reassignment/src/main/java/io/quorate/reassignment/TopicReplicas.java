@@ -28,8 +28,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Gives topics the number of replicas that is declared for them, for {@link io.quorate.topic.Mode#REASSIGN}. {@link
- * io.quorate.topic.apply.TopicReconciler} finds it by itself. To keep a journal, or to receive events, create your own:
+ * Changes the replication factor of topics to their declared value, for {@link io.quorate.topic.Mode#REASSIGN}.
+ * {@link io.quorate.topic.apply.TopicReconciler} discovers this class automatically. To keep a journal, or to receive events, create your
+ * own instance:
  *
  * <pre>{@code
  * TopicReconciler topics = TopicReconciler.builder(admin)

@@ -34,7 +34,7 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * The quorum has too few voters and is static, so none can be added while it runs.
+     * The quorum has too few voters and is static, so no voter can be added at runtime.
      *
      * @param voters the node ids of the voters
      * @param wanted how many there should be
@@ -130,8 +130,9 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * A broker overrides {@code min.insync.replicas} with a value that is too low. It takes precedence over the cluster default in the
-     * partitions that this broker leads, unless their topic sets a value. A run changes it only if it also has to raise the default.
+     * A broker overrides {@code min.insync.replicas} with a value that is too low. The override takes precedence over the cluster default
+     * in the partitions that this broker leads, unless their topic sets a value. A run changes the override only if the run also has to
+     * raise the default.
      *
      * @param nodeId the broker
      * @param value the current value
@@ -148,8 +149,8 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * The cluster's default of {@code min.insync.replicas} is left as it is, because topics that the policy does not cover take their value
-     * from it and would reject writes after the loss of one broker.
+     * The cluster's default of {@code min.insync.replicas} is left unchanged, because topics outside the policy inherit it. With a higher
+     * default, those topics would reject writes after the loss of one broker.
      *
      * @param value the current value
      * @param wanted the required value
@@ -183,7 +184,7 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * Something could not be checked, and the plan runs without it.
+     * Something could not be checked, and the plan runs without that check.
      *
      * @param gap the skipped check, with its cause and remedy
      */

@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 /**
  * The checks of a cluster against a policy. They use the observed state, not the intended result of a plan.
  *
- * <p>Before Kafka 3.7, the default {@code min.insync.replicas} is not required while it would make new topics reject writes. Its line then
- * judges the existing topics, including those created during a run, and says what remains to be done.
+ * <p>Before Kafka 3.7, a higher default {@code min.insync.replicas} can make new topics reject writes. In that case, the checklist does not
+ * require the higher default. The line for {@code min.insync.replicas} then checks only the existing topics, including topics that were
+ * created during a run, and describes the remaining work.
  *
  * @param lines one line per check; a check that could not be evaluated is not met
  */
@@ -82,11 +83,7 @@ public record DurabilityChecklist(List<Line> lines) {
         return new DurabilityChecklist(lines);
     }
 
-    /**
-     * Returns whether the cluster meets the policy.
-     *
-     * @return {@code true} if every line is met
-     */
+    /** {@return whether the cluster meets the policy, which means that every line is met} */
     public boolean isMet() {
         return lines.stream().allMatch(Line::met);
     }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The steps that make a cluster durable, or the reasons why that is refused. Nothing has been changed yet.
+ * The steps that make a cluster durable, or the reasons why the plan is refused. Nothing has been changed yet.
  *
  * <p>Immutable. Made by {@link DurabilityPlanner}.
  */
@@ -85,11 +85,7 @@ public final class DurabilityPlan implements Plan {
         return advice;
     }
 
-    /**
-     * Returns whether there is nothing to do.
-     *
-     * @return {@code true} if there is neither a step nor a problem
-     */
+    /** {@return whether the plan has neither a step nor a problem} */
     public boolean isEmpty() {
         return steps.isEmpty() && problems.isEmpty();
     }
@@ -104,7 +100,10 @@ public final class DurabilityPlan implements Plan {
                 .anyMatch(step -> step instanceof ForgetNode || step instanceof DurabilityStep.RaiseDefaultMinIsr);
     }
 
-    /** {@return the changes of replicas and of their order, in the order of the steps} A partition can have one of each. */
+    /**
+     * {@return the changes of replicas and of their order, in the order of the steps} A partition can appear twice: once for a change of
+     * its replicas, and once for a change of their order.
+     */
     public List<PartitionMove> moves() {
         return moves(steps);
     }
@@ -143,10 +142,8 @@ public final class DurabilityPlan implements Plan {
     }
 
     /**
-     * Returns the dry run.
-     *
-     * @return what will be done, how long large copies take at least, what is refused, and what has to be done by hand, as human-readable
-     *     text
+     * {@return the plan as human-readable text} The text lists the steps, the minimum duration of large copies, the problems, and the
+     * actions that are left to an operator.
      */
     @Override
     public String describe() {
@@ -194,8 +191,8 @@ public final class DurabilityPlan implements Plan {
     }
 
     /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code steps}, {@code bytes}, {@code problems}, {@code advice} and any {@code notes}.
-     * See {@code docs/json.md}. {@code Reassignments.restoreDurabilityPlan} reads it back.
+     * Returns the plan as a JSON object with {@code clusterId}, {@code steps}, {@code bytes}, {@code problems}, {@code advice} and any
+     * {@code notes}. See {@code docs/json.md}. {@code Reassignments.restoreDurabilityPlan} reads it back.
      *
      * @return the JSON
      */

@@ -29,27 +29,27 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Plans how to make a cluster as durable as a {@link DurabilityPolicy} demands.
+ * Plans how to make a cluster as durable as a {@link DurabilityPolicy} demands. The steps have this order:
  *
  * <ol>
- *   <li>The brokers that receive replicas are online.
- *   <li>Controllers join the quorum, one after the other, up to the number wanted. One with a new disk replaces its old voter entry, and
- *       {@linkplain DurabilityPolicy.Builder#retire retired nodes} are unregistered.
+ *   <li>The run waits until the brokers that receive replicas are online.
+ *   <li>Controllers join the quorum, one after the other, up to the number wanted. A controller with a new disk replaces its old voter
+ *       entry, and {@linkplain DurabilityPolicy.Builder#retire retired nodes} are unregistered.
  *   <li>The partitions of all topics, internal ones too, get the replicas they lack. Existing replicas are kept.
- *   <li>Every replica is in the ISR.
- *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default: raised earlier it would stop every {@code
- *       acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the default is left alone while brokers would create
- *       topics with fewer replicas than that, because those would reject such writes.
- *   <li>Where the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, {@code min.insync.replicas} that is above it is lowered,
- *       and only then are replicas removed, because the reverse order would block producers.
+ *   <li>The run waits until every replica is in the ISR.
+ *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default. Raising it earlier would stop every
+ *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the default is left alone while brokers would
+ *       create topics with fewer replicas than the new value, because those topics would reject {@code acks=all} writes.
+ *   <li>Where the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, any {@code min.insync.replicas} above the policy's value
+ *       is lowered. Only then are replicas removed, because the reverse order would block producers.
  *   <li>Preferred leaders are spread and elected.
  * </ol>
  *
  * <p>If the policy is not exact, nothing is removed. {@link ReassignmentPlanner} chooses the replicas to add or remove, and the leaders.
  *
- * <p>Completed steps are not planned again, so planning on the result gives an empty plan, and planning after a crash gives the rest. An
- * ongoing reassignment whose target meets the policy is adopted, even if its receiver is offline; any other is a problem. Pure,
- * deterministic, thread-safe.
+ * <p>Completed steps are not planned again, so a plan that is made after a complete run is empty, and a plan that is made after a crash has
+ * only the remaining steps. An ongoing reassignment whose target meets the policy becomes part of the plan, even if its receiving broker is
+ * offline. Any other ongoing reassignment is reported as a problem. The planner is deterministic and thread-safe, and has no side effects.
  */
 public final class DurabilityPlanner {
     private final DurabilityPolicy policy;
@@ -71,8 +71,8 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Returns a planner with the policy and the placements of a stored plan. It plans what is left of that plan, and whatever else the
-     * policy demands by now: compare the result with {@link DurabilityPlan#requireSameAs}.
+     * Returns a planner with the policy and the placements of a stored plan. The planner plans the remaining steps of the stored plan, and
+     * any further steps that the policy now requires. To compare the two plans, use {@link DurabilityPlan#requireSameAs}.
      *
      * @param json the result of {@link DurabilityPlan#toJson()}
      * @return the planner
@@ -84,22 +84,24 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Plans the steps. Changes nothing. A receiver that keeps fewer records than the leader is a note, because a state has no records; the
-     * run reads them before it starts.
+     * Plans the steps. Changes nothing. If a receiving broker retains fewer records than the leader, the plan only gets a note, because a
+     * cluster state does not show whether existing records would be deleted. The run checks the records before it starts.
      *
      * @param state the observed cluster state, with all sections
-     * @return the plan; with problems where it cannot be run
+     * @return the plan, which has problems if it cannot be run
      */
     public DurabilityPlan plan(ClusterState state) {
         return plan(state, partitions -> Map.of());
     }
 
     /**
-     * Plans, and refuses a receiver whose retention or cleanup policy would delete existing records. Changes nothing.
+     * Plans the steps, and reports a problem if the retention or cleanup policy of a receiving broker would delete existing records.
+     * Changes nothing.
      *
      * @param state the observed cluster state, with all sections
-     * @param oldestRecords gives the time of the first record of each partition where it is known; called only if a receiver keeps less
-     * @return the plan; with problems where it cannot be run
+     * @param oldestRecords gives the time of the first record of each partition where it is known; called only if a receiving broker
+     *     retains fewer records than the leader
+     * @return the plan, which has problems if it cannot be run
      */
     public DurabilityPlan plan(
             ClusterState state, Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. The default is {@code DurabilityPolicy.builder().build()}: three replicas, two of them in sync before a
  * write is acknowledged, three controllers, for all topics, including internal ones.
  *
- * <p>If topics are hidden, or that cannot be checked, a policy that retires a node or raises the default
- * {@code min.insync.replicas} is refused. Any other covers the visible topics, and its checklist is not met if it may
- * cover a hidden one. A plan needs the broker configs and, with KRaft, the quorum; with ZooKeeper it has no quorum
- * steps.
+ * <p>A topic is hidden if the principal may not describe it. If topics are hidden, or their visibility cannot be checked, a policy that
+ * retires a node or raises the default {@code min.insync.replicas} is refused. Any other policy is applied to the visible topics, but its
+ * checklist is not met if the policy might cover a hidden topic.
+ *
+ * <p>The planner must be able to read the broker configs and, with KRaft, the quorum. With ZooKeeper, a plan has no quorum steps.
  */
 public final class DurabilityPolicy {
 
@@ -69,11 +70,7 @@ public final class DurabilityPolicy {
         return minInSyncReplicas;
     }
 
-    /**
-     * Returns whether values above the policy's are lowered to match it.
-     *
-     * @return {@code false} if values are only raised
-     */
+    /** {@return whether values above the policy's are lowered to match it; {@code false} if values are only raised} */
     public boolean isExact() {
         return exact;
     }
@@ -170,8 +167,8 @@ public final class DurabilityPolicy {
         /**
          * Sets {@code min.insync.replicas}. If not set, 2.
          *
-         * @param replicas 1 or more, and smaller than the replication factor: equal to it, the loss of one broker would
-         *     stop every {@code acks=all} producer
+         * @param replicas 1 or more, and smaller than the replication factor. If the two were equal, the loss of one broker would stop
+         *     every {@code acks=all} producer
          * @return this builder
          */
         public Builder minInSyncReplicas(int replicas) {
@@ -227,9 +224,9 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Names permanently removed nodes, such as a broker that was emptied and stopped. They are unregistered and removed from
-         * the quorum's voters, unless they are still running or host replicas, in which case the checklist is not met. If not set, none. Before Kafka 4.0, a stopped
-         * broker is indistinguishable from an unregistered one, so every plan repeats the step.
+         * Names permanently removed nodes, such as a broker that was emptied and stopped. The run unregisters them and removes them from
+         * the quorum's voters. A node that still runs or hosts replicas is left alone, and the checklist is then not met. If not set, none.
+         * Before Kafka 4.0, a stopped broker is indistinguishable from an unregistered one, so every plan repeats the step.
          *
          * @param nodeIds their node ids
          * @return this builder
@@ -241,7 +238,7 @@ public final class DurabilityPolicy {
 
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. The plan then warns instead of being refused. If not set, none. It is stored with the plan.
+         * leader keeps. The plan then warns instead of being refused. If not set, none. This setting is stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder

@@ -139,7 +139,8 @@ public sealed interface DurabilityProblem extends Finding {
      * A partition has no leader, so it cannot be copied.
      *
      * @param partition the partition
-     * @param candidates the brokers of which one must come back: the ELR, else the last known ELR, else the ISR
+     * @param candidates the brokers that could lead the partition, one of which must come back. These are the first non-empty list among
+     *     the eligible leader replicas (ELR), the last known ELR and the ISR
      */
     record OfflinePartition(TopicPartition partition, List<Integer> candidates) implements DurabilityProblem {
         /** Copies the ids. */
@@ -201,7 +202,7 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * A log dir may not have room for what would be copied into it.
+     * A log dir may not have room for the replicas that would be copied into it.
      *
      * @param nodeId the broker
      * @param path the log dir

@@ -277,7 +277,8 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * Partitions of a topic lose replicas, after {@code min.insync.replicas} was lowered. The live preferred leader stays.
+     * Partitions of a topic lose replicas, after {@code min.insync.replicas} was lowered. The preferred leader is never removed while it is
+     * live.
      *
      * @param topic the topic's name
      * @param topicId the topic's id: a topic that was deleted and created again is another topic
@@ -310,8 +311,8 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * The order of replicas is changed so that each broker is the preferred leader of its share, and preferred leaders
-     * are elected. Copies nothing.
+     * The order of replicas is changed so that each broker is the preferred leader of its share of partitions, and preferred leaders are
+     * elected. Copies nothing.
      *
      * @param reorders the partitions whose order changes
      * @param elections the partitions whose preferred leader is elected afterwards

@@ -19,7 +19,7 @@ public interface NodeStepHandler<R> {
      * Replaces the voter entry of a controller that has a new disk.
      *
      * @param step the step
-     * @return the handler's result; if not implemented, that of {@link #addVoter} for the new disk
+     * @return the handler's result. The default implementation calls {@link #addVoter} for the new disk
      */
     default R replaceVoter(ReplaceVoter step) {
         return addVoter(step.successor());

@@ -12,13 +12,17 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How much a run copies at the same time. Changing these makes a run gentler or faster; none of them makes it unsafe.
+ * Limits on how much a run copies at the same time. The limits make a run gentler or faster; no value makes it unsafe.
  *
- * <p>A throttled run copies at most three large replicas to or from a broker at a time, or one for each 50 MB/s of the throttle if that is
- * more, because a copy never ends if its share of the throttle is below its write rate. It adds none while new records take an eighth
- * of the broker's throttle, and measures that for 15 s after it starts a copy that needs a minute or more. A replica is large if it needs two
- * seconds, and at least one poll interval, at the full throttle. Setting {@code replicasIntoBroker}, {@code replicasOutOfBroker},
- * {@code partitionsInFlight} or {@code bytesIntoBroker} replaces this default.
+ * <p>By default, a throttled run has extra limits for large replicas, because a copy never finishes if its share of the throttle is below
+ * the partition's write rate. A replica is large if copying it at the full throttle takes at least two seconds and at least one poll
+ * interval.
+ *
+ * <p>The run copies at most three large replicas to or from a broker at a time, or one for each 50 MB/s of the throttle if that number is
+ * higher. It starts no further large copy on a broker while newly produced records use an eighth or more of the broker's throttle. After
+ * starting a copy that needs a minute or more, the run measures the write rate for 15 s before it adds another large copy on the same
+ * brokers. Setting {@code replicasIntoBroker}, {@code replicasOutOfBroker}, {@code partitionsInFlight} or {@code bytesIntoBroker} turns
+ * these extra limits off.
  */
 public final class AdmissionLimits {
     private final Slots slots;
@@ -92,9 +96,9 @@ public final class AdmissionLimits {
         private Builder() {}
 
         /**
-         * Sets how many replicas are copied to one broker at a time, however small they are. If not set, 20 of 64 MiB or more, or as many
-         * smaller ones as add up to the same size. Those of up to 1 MiB need only one fetch and are not counted. A throttled run has a
-         * {@linkplain AdmissionLimits lower default} for large replicas.
+         * Sets how many replicas are copied to one broker at a time, however small they are. If not set, the limit is 20, and a replica
+         * below 64 MiB counts as a fraction, in proportion to its size. This default does not count replicas of up to 1 MiB, which need
+         * only one fetch. A throttled run has a {@linkplain AdmissionLimits lower default} for large replicas.
          *
          * @param replicas 1 or more
          * @return this builder
@@ -121,8 +125,8 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many partitions of the whole cluster are reassigned at a time, however small they are. If not set, 500 larger than 1
-         * MiB, and 2,000 in all: brokers and controller have less to do when many small ones are batched.
+         * Sets how many partitions of the whole cluster are reassigned at a time, however small they are. If not set, the limit is 2,000
+         * partitions, of which 500 may be larger than 1 MiB. Batching many small partitions saves work for the brokers and the controller.
          *
          * @param partitions 1 or more
          * @return this builder
@@ -165,8 +169,8 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Adds all new replicas of a partition at once. Its leader then feeds all of them. If not set, one at a time where
-         * the replication factor allows it, and the partition is larger than 1 MiB.
+         * Adds all new replicas of a partition at once. They then all fetch from the leader at the same time. If not set, a partition
+         * larger than 1 MiB gets one new replica at a time, if its replication factor allows that.
          *
          * @return this builder
          */
@@ -187,7 +191,7 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Moves the partitions of one topic, and starts the next topic when none of them is in flight and no more of them can start. If not
+         * Moves one topic at a time. The next topic starts when the current topic has no move in flight and no move that can start. If not
          * set, topics move together, which is faster.
          *
          * @return this builder

@@ -36,20 +36,16 @@ public final class DurabilityExecution implements AutoCloseable {
         return run.lastEvent();
     }
 
-    /**
-     * Returns the progress of the replica moves: bytes, rate and remaining time.
-     *
-     * @return the progress at the last poll; empty before the first step that moves replicas
-     */
+    /** {@return the bytes, rate and remaining time of the replica moves at the last poll; empty before the first step with moves} */
     public Optional<ReassignmentProgress> moving() {
         return run.moving();
     }
 
     /**
-     * Asks the run to stop in a consistent state: reassignments that it has in flight are cancelled, so those partitions have the replicas
-     * that they had before; what was finished stays. A partition whose original replicas are all out of sync is not cancelled, because it
-     * would have no leader; it continues in Kafka. Returns at once; use {@link #await} to wait for the stop. Does nothing if the run has
-     * ended.
+     * Asks the run to stop in a consistent state. The run cancels its reassignments in flight, so those partitions return to their original
+     * replicas. Completed changes are kept. If all original replicas of a partition are out of sync, its reassignment continues in Kafka,
+     * because cancelling it would leave the partition without a leader. Returns at once; use {@link #await} to wait for the stop. Does
+     * nothing if the run has ended.
      */
     public void cancel() {
         run.stop(RunControl.Stop.ABANDON);
@@ -74,7 +70,8 @@ public final class DurabilityExecution implements AutoCloseable {
 
     /**
      * Detaches from an unfinished run: moves in flight continue in Kafka, and no further step starts. Planning and running again finishes
-     * the rest. Returns when the journal is free, as {@link ReassignmentExecution#close} does. Does nothing if the run has ended.
+     * the rest. Returns when the run has released the journal, as {@link ReassignmentExecution#close} does. Does nothing if the run has
+     * ended.
      */
     @Override
     public void close() {

@@ -45,9 +45,9 @@ import org.apache.kafka.common.TopicPartition;
  * }</pre>
  *
  * <p>Replicas are moved as by {@link ReassignmentExecutor}: with limits, under a throttle if there is one, while the rest of the cluster is
- * healthy. Each step observes the cluster first, skips what is done, adopts what is in flight, and does the rest. So a run can be
- * interrupted at any moment: planning again and running the new plan finishes the job. Thread-safe. The caller owns {@code Admin} and must
- * not close it before the run has ended.
+ * healthy. Each step observes the cluster first, skips completed changes, takes over the reassignments in flight, and makes the remaining
+ * changes. So a run can be interrupted at any moment: planning again and running the new plan finishes the job. Thread-safe. The caller
+ * owns {@code Admin} and must not close it before the run has ended.
  *
  * <p>Needs Kafka 2.4, and KRaft 3.9 to add controllers to the quorum (KIP-853).
  */
@@ -102,7 +102,8 @@ public final class DurabilityExecutor {
      *
      * @param plan the plan to execute
      * @return the handle
-     * @throws PlanRejectedException if the plan has problems, has a receiver that would delete records, or {@linkplain DurabilityPlan#needsAllTopics needs} topics that are hidden
+     * @throws PlanRejectedException if the plan has problems, has a receiving broker that would delete records, or
+     *     {@linkplain DurabilityPlan#needsAllTopics needs} topics that are hidden
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.claim.ClaimException if another tool has claimed a node, or claims are unreadable
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
@@ -260,8 +261,8 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Sets how many partitions are reassigned at the same time. If not set, 500, and fewer large ones ({@link
-         * AdmissionLimits}).
+         * Sets how many partitions are reassigned at the same time. If not set, 500; lower limits apply to large partitions
+         * ({@link AdmissionLimits}).
          *
          * @param partitions 1 or more
          * @return this builder

@@ -16,7 +16,7 @@ import java.util.Optional;
  * How a run ended.
  *
  * @param outcome how it ended
- * @param checklist what was read back from the cluster afterwards; empty if it could not be read
+ * @param checklist the checks of the cluster against the policy after the run; empty if the cluster could not be read
  * @param failure why it failed; empty unless the outcome is {@link Outcome#FAILED}
  * @param took how long it took
  */
@@ -32,17 +32,13 @@ public record DurabilityResult(
         COMPLETED,
         /** The run was cancelled: moves in flight were reverted, completed steps are kept, and the cluster is consistent. */
         CANCELLED,
-        /** The handle was closed: what was in flight continues in Kafka. */
+        /** The handle was closed: the reassignments in flight continue in Kafka. */
         DETACHED,
         /** The run stopped because of an error; moves in flight were cancelled where possible. */
         FAILED
     }
 
-    /**
-     * Returns whether the run completed and the cluster meets the policy.
-     *
-     * @return {@code true} if it completed and every line of the checklist is met
-     */
+    /** {@return whether the run completed and the cluster meets every line of the checklist} */
     @Override
     public boolean isSuccess() {
         return outcome == Outcome.COMPLETED
@@ -50,11 +46,12 @@ public record DurabilityResult(
     }
 
     /**
-     * Throws if a step of the plan failed, or the final state of a completed run could not be read. It does not throw for a run that the caller stopped, or
-     * for a checklist line that the plan could not meet, such as the size of a static quorum: use {@link #requireSuccess()} to require the whole policy.
+     * Throws if a step of the plan failed, or the final state of a completed run could not be read. It does not throw for a run that the
+     * caller stopped, or for a checklist line that the plan could not meet, such as the size of a static quorum: use
+     * {@link #requireSuccess()} to require the whole policy.
      *
      * @return this result
-     * @throws KafkaOperationException why it failed
+     * @throws KafkaOperationException with the reason for the failure
      */
     @Override
     @CanIgnoreReturnValue

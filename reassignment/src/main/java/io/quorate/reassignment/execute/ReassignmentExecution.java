@@ -58,18 +58,18 @@ public final class ReassignmentExecution implements AutoCloseable {
     }
 
     /**
-     * Requests a rollback: moves in flight are cancelled, then every moved partition returns to its original replicas, in their
-     * original order, under the same limits and checks. A move is not cancelled while too few original replicas are in sync,
-     * because the partition would lose its leader; it continues, and is rolled back when that is safe. Returns immediately;
-     * use {@link #await} to wait for the rollback. Does nothing if the run has ended.
+     * Requests a rollback: moves in flight are cancelled, then every moved partition returns to its original replicas, in their original
+     * order, under the same limits and checks. A move is not cancelled while too few original replicas are in sync, because the partition
+     * would lose its leader. Such a move continues, and is rolled back as soon as a rollback is safe. Returns immediately; use
+     * {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
-     * <p>The run first lifts its own cordons. It waits for an original broker that is offline until the stall timeout.
-     * If the process ends meanwhile, resuming the run or starting the same plan again continues the rollback. Outside a time window, what is in flight
-     * is cancelled at once, and copying back waits for the window.
+     * <p>The run first lifts its own cordons. If an original broker is offline, the run waits for it, up to the stall timeout. If the
+     * process ends meanwhile, resuming the run or starting the same plan again continues the rollback. Outside a time window, the moves in
+     * flight are cancelled at once, and copying back waits for the window.
      *
-     * <p>Only this plan is undone, with the copies that it adopted. What an earlier run of another plan finished stays, and so do finished
-     * moves between log dirs. Before Kafka 4.2, a replica whose move between log dirs is cancelled has no retention or compaction until
-     * its broker restarts (KAFKA-19458); the result names such replicas.
+     * <p>The rollback covers only the moves of this plan and the copies that the run took over from an earlier run. It does not undo moves
+     * that a run of another plan finished, or finished moves between log dirs. Before Kafka 4.2, a replica whose move between log dirs is
+     * cancelled has no retention or compaction until its broker restarts (KAFKA-19458); the result names such replicas.
      */
     public void cancel() {
         context.control().stop(RunControl.Stop.CANCEL);
@@ -101,12 +101,13 @@ public final class ReassignmentExecution implements AutoCloseable {
     }
 
     /**
-     * Detaches from an unfinished run: moves in flight continue in Kafka, under the throttle, and no new moves are
-     * started. Starting the same plan again, with the same journal, finishes it and restores the throttle. Does nothing
-     * if the run has ended.
+     * Detaches from an unfinished run: moves in flight continue in Kafka, under the throttle, and no new moves are started. Starting the
+     * same plan again, with the same journal, finishes the run and restores the original throttle configs. Does nothing if the run has
+     * ended.
      *
-     * <p>Returns when the journal is free: after the pause between two polls, or the call to Kafka in progress. It logs a warning and
-     * returns if that takes more than 2 minutes. It does not wait in the run's own listener or on an interrupted thread.
+     * <p>This method blocks until the run has released the journal. The run does so when its current call to Kafka, or its pause between
+     * two polls, ends. After 2 minutes, the method logs a warning and returns anyway. It does not block if it is called from the run's own
+     * listener or on an interrupted thread.
      */
     @Override
     public void close() {

@@ -58,33 +58,43 @@ import org.apache.kafka.common.KafkaException;
  * }
  * }</pre>
  *
- * <p>A run reads the cluster before each step: completed moves are skipped, and moves in progress are adopted. If it is killed, start the
- * same plan again with the same journal. One run at a time owns the journal of a cluster. Thread-safe; {@code Admin} must stay open until
- * the run has ended. Needs Kafka 2.4 (KIP-455).
+ * <p>A run reads the cluster before each step. It skips completed moves, and adopts moves in progress as its own. If the process is killed,
+ * start the same plan again with the same journal. One run at a time owns the journal of a cluster. Thread-safe; {@code Admin} must stay
+ * open until the run has ended. Needs Kafka 2.4 (KIP-455).
  *
- * <p>After the last move, a run waits for other clients' reassignments on which its goal depends, and checks the goal
- * on the cluster: new brokers have their planned replicas and are not empty; no replica in scope is on a broker that
- * the goal forbids; every partition in scope has the wanted factor, replicas, leader or log dir; copies that the plan
- * counted on have arrived; an emptied log dir holds no replica in scope; a repair has left nothing to repair; a relieved broker or
- * disk holds no more than its limit plus the request's {@code byteTolerance}. A goal that balances or repairs is also incomplete if another client has reverted a finished
- * move. A deleted topic does not matter, nor does a leader or replica order that the goal does not name. Balance is not
- * measured again, so a new plan may have moves. An empty broker is accepted if there are fewer replicas in scope than
- * brokers.
+ * <p>After the last move, a run waits for other clients' reassignments on which its goal depends. The run then checks the conditions that
+ * apply to its goal. "In scope" refers to the topics that the request may change.
  *
- * <p>After changing a throttle rate or a cordon, a run waits up to 10 s until the broker reports it, and otherwise
- * continues with a warning in the result's {@code facts()}. Check that value before the next run, which would take an
- * outdated one for yours and restore it. Durability runs and {@code ThrottleJanitor} only log the warning.
+ * <ul>
+ *   <li>New brokers have their planned replicas and are not empty. A broker may be empty if there are fewer replicas in scope than brokers.
+ *   <li>No replica in scope is on a broker that the goal forbids, or in a log dir that the goal empties.
+ *   <li>Every partition in scope has the requested replication factor, replicas, leader or log dir.
+ *   <li>The reassignments that the plan assumed would finish have finished.
+ *   <li>After a repair goal, no partition still needs the repair.
+ *   <li>After {@code RelieveBrokers} or {@code RelieveDisks}, usage is within the limit plus the request's {@code byteTolerance}.
+ *   <li>After a goal that balances or repairs, no finished move has been reverted by another client.
+ * </ul>
+ *
+ * <p>The check ignores deleted topics. It also ignores leaders and replica order, unless the goal specifies them. It does not measure the
+ * balance again, so a new plan may still have moves.
+ *
+ * <p>After changing a throttle rate or a cordon, a run waits up to 10 s until the broker reports the new value. If the broker does not, the
+ * run continues and adds a warning to the result's {@code facts()}. In that case, check the broker's config before the next run, because
+ * that run would mistake an outdated value for your own setting and restore it at the end. Durability runs and {@code ThrottleJanitor} only
+ * log the warning.
  *
  * <p>Kafka loses the leader epochs when the leader of an empty partition moves to another log dir (KAFKA-15608), so followers cannot fetch
- * until the next record. A run therefore hands the leadership to a follower and back. If no follower is in sync, the partition is being
- * reassigned, or Kafka refuses, the run still completes, and names the partition. A process that is killed during the handover can leave
- * the replicas in another order.
+ * until the next record is written. A run therefore hands the leadership to a follower and back. If no follower is in sync, the partition
+ * is being reassigned, or Kafka refuses the handover, the run still completes, and its result names the partition. A process that is killed
+ * during the handover can leave the replicas in another order.
  *
- * <p>When a run takes over the journal of another plan, adopted copies stay throttled until the new rate replaces the
- * old; a run with neither a throttle nor a window removes it. The earlier plan is over, and is never resumed. Copies that
- * cannot be cancelled safely continue without a throttle, and are named. To keep the copies that would be cancelled,
- * finish the earlier plan first. Without a journal, the result names the rates on its own brokers, and the throttles of
- * copies that were in flight at its start.
+ * <p>If the journal has an unfinished run of another plan, the new run ends the earlier run, which can then never be resumed. The new run
+ * adopts the copies that it needs and cancels the others; to keep all copies, finish the earlier plan first. Adopted copies keep the old
+ * throttle rate until the new run sets its own. If the new run has neither a throttle nor a time window, it removes the old throttle.
+ * Copies that cannot be cancelled safely continue without a throttle, and the result lists them.
+ *
+ * <p>Without a journal, a run reports the throttles that others have left, but does not remove them. Its result lists the throttle rates on
+ * the run's brokers, and the throttles of the copies that were in flight when the run started.
  */
 public final class ReassignmentExecutor {
     private final ClusterGateway gateway;
@@ -173,14 +183,15 @@ public final class ReassignmentExecutor {
 
     /**
      * Starts a plan on a new thread, or resumes a run of the same plan that was interrupted. Changes the cluster: replicas, leaders,
-     * throttle configs while it runs, and the cordon of brokers that are emptied. Copies of an unfinished run of another plan in the same
-     * journal are adopted if this plan relies on them; the others are cancelled, and named in the result. It uses only the throttle and the
-     * window of this executor; {@link #resume()} keeps those of the interrupted run.
+     * throttle configs while it runs, and the cordon of brokers that are emptied. If the journal has an unfinished run of another plan, the
+     * new run adopts the copies that it needs, cancels the others, and lists the cancelled copies in its result. This method always uses
+     * the throttle and time window of this executor, whereas {@link #resume()} keeps those of the interrupted run.
      *
      * @param plan the plan to execute
      * @return the handle
-     * @throws PlanRejectedException if the plan has problems, places replicas on brokers that are offline or would delete their records, or conflicts with
-     *     another client's reassignments and is not set to wait, or if hidden topics make its goal unverifiable
+     * @throws PlanRejectedException if the plan has problems; if a receiving broker is offline or would delete records; if the plan
+     *     conflicts with another client's reassignments and the executor is not set to wait; or if the goal cannot be verified because the
+     *     principal may not describe some topics
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal of this cluster
      * @throws io.quorate.claim.ClaimException if another tool has claimed one of its brokers, or claims are unreadable
@@ -486,7 +497,8 @@ public final class ReassignmentExecutor {
         /**
          * Sets the hours in which replicas may move. If not set, all day.
          *
-         * @param hours outside them nothing is started, and running copies are throttled even if the run has no throttle
+         * @param hours the allowed hours. Outside these hours, nothing is started, and running copies are throttled even if the run has no
+         *     throttle
          * @return this builder
          */
         public Builder window(TimeWindow hours) {
@@ -507,9 +519,9 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the interval between polls of the cluster. If not set, 500 ms. Polls come sooner when moves finish, and up to
-         * four times later when brokers answer slowly and nothing is left to start. Copied bytes and free space are read every 2 s; on
-         * brokers with many replicas and ample space, that grows to 20 s while all remaining moves are in flight.
+         * Sets the interval between polls of the cluster. If not set, 500 ms. Polls come sooner when moves finish, and up to four times
+         * later when brokers answer slowly and nothing is left to start. Copied bytes and free space are read every 2 s. On brokers with
+         * many replicas and ample space, the time between these reads grows to 20 s while all remaining moves are in flight.
          *
          * @param interval positive
          * @return this builder
@@ -521,12 +533,13 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a run may make no progress before it fails and cancels the stalled moves. Time in which it is paused, or waits
-         * for its window, a restart, the health of the cluster or other reassignments, does not count. A copy that still grows is
-         * not cancelled, even if it {@linkplain #stallWarningAfter falls behind} its producers. If not set, 10 minutes.
+         * Sets how long a run may make no progress before it fails and cancels the stalled moves. The timeout does not advance while the
+         * run is paused, or while it waits for its time window, a broker restart, a healthy cluster or other reassignments. A copy that
+         * still grows is not cancelled, even if it {@linkplain #stallWarningAfter falls behind} its producers. If not set, 10 minutes.
          *
-         * <p>Nor is a copy cancelled that the run cannot observe, for example without a connection. The run waits six times as long
-         * to see it again. It then fails, and leaves its copies and their throttle to {@link ReassignmentExecutor#resume()}.
+         * <p>The run does not cancel copies that it cannot observe, for example because it has lost its connection. It waits up to six
+         * times this timeout to observe them again. After that, the run fails, and leaves the copies and their throttle in place for
+         * {@link ReassignmentExecutor#resume()}.
          *
          * @param timeout positive
          * @return this builder
@@ -538,10 +551,12 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a copy may fail to reduce its lag before listeners get {@code Stalled}. If it falls behind its producers,
-         * {@code Holding} also says so, after 15 s at the earliest and then every minute. It names the throttle that the copy needs
-         * beside the other copies of its brokers, unless the one in force is high enough. After the same time, {@code Holding}
-         * explains any other wait without progress, such as stalled copies between log dirs. If not set, 1 minute.
+         * Sets how long a copy may fail to reduce its lag before listeners get {@code Stalled}. If not set, 1 minute.
+         *
+         * <p>If a copy falls behind its producers, listeners also get a {@code Holding} event, after 15 s at the earliest and then every
+         * minute. If the current throttle is too low, the event recommends a rate that also allows for the other copies on the same
+         * brokers. A {@code Holding} event also explains any other wait that makes no progress for the time set here, such as a stalled
+         * copy between log dirs.
          *
          * @param time positive
          * @return this builder
@@ -565,9 +580,10 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a broker may be offline before copies to it are cancelled and redirected. If not set, 30 s. A second is added for each MB
-         * that it would have to copy again, up to 30 minutes, unless a partition at {@code min.insync.replicas} waits for it. A copy is redirected
-         * only to a broker that keeps the plan's racks, limits and goal; otherwise it waits until the {@linkplain #stallTimeout stall timeout}.
+         * Sets how long a broker may be offline before copies to it are cancelled and redirected. If not set, 30 s. The run adds one second
+         * for each MB that a cancellation would discard, up to 30 minutes. It adds no time if a partition at {@code min.insync.replicas} is
+         * waiting for a copy to that broker. A copy is redirected only if the new placement satisfies the plan's rack rule, limits and
+         * goal. Otherwise, the move waits for the offline broker until the {@linkplain #stallTimeout stall timeout}.
          *
          * @param grace positive
          * @return this builder

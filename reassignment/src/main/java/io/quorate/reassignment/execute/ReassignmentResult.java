@@ -19,12 +19,13 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** The result of a reassignment run.
+/**
+ * The result of a reassignment run.
  *
  * @param outcome how it ended
- * @param progress the final progress of the moves between brokers; {@link #facts()} counts those between log dirs
+ * @param progress the final progress of the moves between brokers; {@link #facts()} counts the moves between log dirs
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the numbers
- * @param facts what was read back from the cluster afterwards, and warnings such as a throttle or cordon change that a broker has not confirmed
+ * @param facts observations of the cluster after the run, and warnings such as a throttle or cordon change that a broker has not confirmed
  * @param owed the cleanup that is pending, such as a throttle on a broker that is down; the next run, of this or another
  *     plan, completes it
  * @param failure why it failed, or did not finish
@@ -47,13 +48,16 @@ public record ReassignmentResult(
         COMPLETED,
         /** The run finished, but the goal does not hold. None of its moves is in flight. */
         INCOMPLETE,
-        /** It was cancelled: every partition that it touched has its original replicas, in order. Moves that a run of another plan finished stay. */
+        /**
+         * The run was cancelled: every partition that it changed has its original replicas, in their original order. Moves that a run of
+         * another plan finished are not rolled back.
+         */
         CANCELLED,
         /** The run was drained: moves in flight were finished, and the rest were not started. */
         DRAINED,
-        /** The handle was closed: moves in flight continue in Kafka, under the throttle. The same plan resumes it. */
+        /** The handle was closed: moves in flight continue in Kafka, under the throttle. To resume, start the same plan again. */
         DETACHED,
-        /** The run stopped because of an error. The same plan resumes it. */
+        /** The run stopped because of an error. To resume, start the same plan again. */
         FAILED
     }
 
@@ -94,10 +98,11 @@ public record ReassignmentResult(
     }
 
     /**
-     * Returns whether the run reached its goal and cleaned up. {@link #pendingCleanup()} may still list what an earlier run left on
-     * an offline broker: that does not fail the removal of the broker, or every later run.
+     * Returns whether the run reached its goal and cleaned up. Even after a success, {@link #pendingCleanup()} may list a throttle or
+     * cordon that an earlier run left on an offline broker. This method ignores such entries, because otherwise every later run would be
+     * unsuccessful, including the run that decommissions the offline broker.
      *
-     * @return {@code true} if it completed and no cleanup of its own is pending
+     * @return {@code true} if the run completed and no cleanup of its own is pending
      */
     @Override
     public boolean isSuccess() {
@@ -110,11 +115,11 @@ public record ReassignmentResult(
 
     /**
      * Throws if the run failed or did not reach its goal. It does not throw for a run that the caller stopped, or for cleanup that is still
-     * {@linkplain #pendingCleanup() pending}: use {@link #requireSuccess()} to require that, too.
+     * {@linkplain #pendingCleanup() pending}. To throw in those cases too, use {@link #requireSuccess()}.
      *
      * @return this result
-     * @throws KafkaOperationException the {@link #failure()} of a {@code FAILED} run; otherwise one with {@link
-     *     #describe()} as its message
+     * @throws KafkaOperationException the {@link #failure()} of a {@code FAILED} run; otherwise an exception with {@link #describe()} as
+     *     its message
      */
     @Override
     @CanIgnoreReturnValue

@@ -9,7 +9,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * One entry of a journal. All but {@link Ended}, {@link ThrottleRestored} and {@link CordonRestored} are written ahead of their action.
+ * One entry of a journal. All but {@link Ended}, {@link ThrottleRestored} and {@link CordonRestored} are written before the action that
+ * they describe.
  *
  * <p>The JSON form is stable: fields may be added, and readers skip fields that they do not know.
  */
@@ -18,8 +19,8 @@ public sealed interface JournalRecord {
     int MOST_MOVES = 500;
 
     /**
-     * The first record of a plan. A second one restarts the plan, because the first attempt was not written completely or has ended.
-     * Earlier records are then ignored, except for pending cleanup.
+     * The first record of a plan. A second {@code PlanBegun} record restarts the plan after an attempt that has ended or was not written
+     * completely. Earlier records are then ignored, except for pending cleanup.
      *
      * @param planId the plan
      * @param clusterId the cluster that it is for
@@ -30,7 +31,8 @@ public sealed interface JournalRecord {
 
     /**
      * A part of the plan: partitions of one topic with their original replicas, in order, and their target replicas. Once the plan is
-     * complete, further records amend it with the moves that the run has rerouted, adopted or added.
+     * completely written, further records amend it with the moves that the run has redirected to other brokers, taken over from an earlier
+     * run, or added.
      *
      * @param topic the topic's name
      * @param topicId its id
@@ -141,9 +143,9 @@ public sealed interface JournalRecord {
      * @param at the timestamp
      */
     record Ended(Outcome outcome, Instant at) implements JournalRecord {
-        /** How a run ends. One that failed has not ended: it can be resumed. */
+        /** How a run ends. A run that failed has not ended: it can be resumed. */
         public enum Outcome {
-            /** The plan was carried out. Brokers that it emptied stay cordoned, and that is not pending cleanup. */
+            /** The plan was carried out. Brokers that it emptied stay cordoned, and these cordons do not count as pending cleanup. */
             FINISHED,
             /** The run was cancelled, and the moves in flight were reverted. */
             CANCELLED

@@ -41,19 +41,20 @@ public interface JournalSession extends AutoCloseable {
     }
 
     /**
-     * Deletes the plan's records. The caller must have checked {@link JournalState#isSettled()}. A crash during deletion leaves a state
-     * that is also settled. Nothing can be appended afterwards. The default does nothing, which suits a journal that keeps everything.
+     * Deletes the plan's records. The caller must have checked {@link JournalState#isSettled()}. A crash during deletion leaves records for
+     * which {@code isSettled()} is still true. Nothing can be appended afterwards. The default does nothing, which suits a journal that
+     * keeps everything.
      *
-     * @throws JournalException if the records could not be deleted; they block no other run
+     * @throws JournalException if the records could not be deleted; the remaining records block no other run
      */
     default void forget() {}
 
     /**
-     * Checks that this is still the owner. A run calls it before each poll and each change, so it should usually send no request. The default
-     * does nothing, which suits a journal that cannot be taken from a live process.
+     * Checks that this session still owns the journal. A run calls it before each poll and each change, so it should usually send no
+     * request. The default does nothing, which suits a journal that cannot be taken from a live process.
      *
      * @throws JournalOwnershipException if another run has become the owner
-     * @throws JournalException if that is not known
+     * @throws JournalException if the owner cannot be determined
      */
     default void requireOwnership() {}
 

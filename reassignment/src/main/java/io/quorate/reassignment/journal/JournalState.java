@@ -94,7 +94,7 @@ public final class JournalState implements Consumer<JournalRecord> {
         }
     }
 
-    /** {@return what the run stored of its plan beside the moves; empty for a run of an earlier release} */
+    /** {@return the stored details of the plan, without its moves; empty if an earlier Quorate release started the run} */
     public Optional<String> storedPlan() {
         return isStored ? Optional.of(stored.toString()) : Optional.empty();
     }
@@ -114,7 +114,7 @@ public final class JournalState implements Consumer<JournalRecord> {
         return isWhole() && outcome.isEmpty();
     }
 
-    /** {@return whether its last attempt came to its end without reaching the goal} */
+    /** {@return whether the run's last attempt finished without reaching the goal} */
     public boolean isIncomplete() {
         return incomplete;
     }
@@ -143,20 +143,12 @@ public final class JournalState implements Consumer<JournalRecord> {
         return outcome;
     }
 
-    /**
-     * Returns the throttle configs that may still need to be restored.
-     *
-     * @return their original values, in the order in which they were changed
-     */
+    /** {@return the original values of the throttle configs that may still need to be restored, in the order of their changes} */
     public List<JournalRecord.ThrottlePreImage> throttlesOwed() {
         return List.copyOf(throttles.values());
     }
 
-    /**
-     * Returns the cordons that may still need to be restored.
-     *
-     * @return their original values, in the order in which they were changed
-     */
+    /** {@return the original values of the cordons that may still need to be restored, in the order of their changes} */
     public List<JournalRecord.CordonPreImage> cordonsOwed() {
         return List.copyOf(cordons.values());
     }

@@ -45,12 +45,12 @@ public final class PlanRecords {
     }
 
     /**
-     * Writes a plan, with what another process needs to resume it.
+     * Writes a plan, with the details that another process needs to resume it.
      *
      * @param session where to write it
      * @param plan the plan
      * @param at when the run begins
-     * @param stored for {@link JournalState#storedPlan()}
+     * @param stored the value for {@link JournalState#storedPlan()}
      */
     public static void write(JournalSession session, ReassignmentPlan plan, Instant at, String stored) {
         Map<String, Uuid> topicIds = new HashMap<>();
@@ -108,7 +108,7 @@ public final class PlanRecords {
     }
 
     /**
-     * Notes that the run has done all that its plan can do, so that a standby does not resume it again and again.
+     * Records that the run has finished without reaching its goal, so that a standby process does not keep resuming it.
      *
      * @param session its journal
      * @param at the timestamp

@@ -4,10 +4,10 @@ package io.quorate.reassignment.journal;
 import java.util.List;
 
 /**
- * Stores what a run needs to continue after its process has died. One process at a time owns the journal of a cluster.
+ * Stores the state that a run needs to continue after its process has died. One process at a time owns the journal of a cluster.
  *
- * <p>The built-in journals are {@link MemoryJournal}, {@link FileJournal} and {@link TopicJournal}. Your own must follow the contract of
- * each method. Thread-safe.
+ * <p>The built-in journals are {@link MemoryJournal}, {@link FileJournal} and {@link TopicJournal}. Your own implementation must follow the
+ * contract of each method. Thread-safe.
  */
 public interface ReassignmentJournal {
     /**
@@ -16,8 +16,8 @@ public interface ReassignmentJournal {
      * @param clusterId the cluster
      * @param planId the plan, for example from {@link PlanId}
      * @return a session to read and append records; the caller closes it
-     * @throws JournalOwnershipException if another run owns it and cannot be fenced; if the journal can fence it, the earlier owner gets
-     *     this exception at its next {@link JournalSession#append}
+     * @throws JournalOwnershipException if another run owns the journal and cannot be fenced. If the journal supports fencing, the earlier
+     *     owner gets this exception at its next {@link JournalSession#append}
      * @throws JournalException if it cannot be read or written
      */
     JournalSession open(String clusterId, String planId);

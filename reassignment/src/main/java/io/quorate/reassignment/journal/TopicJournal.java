@@ -10,17 +10,18 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A journal in a compacted Kafka topic of one partition, so that any machine can resume what another one began. Each record has a key of
- * its own, so compaction keeps all of it until the plan has ended; then tombstones are written. Opening the journal reads the whole topic:
- * unfinished plans, and records that are not yet compacted.
+ * A journal in a compacted Kafka topic of one partition, so that any machine can resume a run that another machine began. Each record has a
+ * key of its own, so compaction keeps all records of a plan until the plan has ended; then tombstones are written. Opening the journal
+ * reads the whole topic: unfinished plans, and records that are not yet compacted.
  *
  * <p>The owner of a cluster's journal renews a {@linkplain Builder#lease lease} in the topic. A second process is refused as soon as it
- * sees a renewal. If the lease expires instead, it takes over, and fences the earlier owner by the epoch of its transactional producer
- * ({@code transactional.id} is {@code quorate-reassignment-} and the cluster's id). An owner that was only paused learns that before
- * its next write. Runs of releases up to c83581d have no lease, and are fenced at once. Readers see committed records only.
+ * sees a renewal. If the lease expires instead, the second process takes over, and fences the earlier owner by the epoch of its
+ * transactional producer ({@code transactional.id} is {@code quorate-reassignment-} and the cluster's id). An owner that was only paused
+ * detects the takeover before its next write. Quorate releases up to 2026-12-26 (see the changelog) write no lease, so an owner that runs
+ * such a release is fenced immediately. Readers see committed records only.
  *
- * <p>If the topic does not exist it is created, with one partition, three replicas or as many as there are brokers, and a {@code
- * min.insync.replicas} of one less, at least 1, and without unclean leader election. Thread-safe.
+ * <p>A missing topic is created with one partition and three replicas, or one replica per broker in a smaller cluster. Its
+ * {@code min.insync.replicas} is one less than its replication factor, but at least 1. Unclean leader election is disabled. Thread-safe.
  */
 public final class TopicJournal implements ReassignmentJournal {
     private static final String TOPIC = "__quorate_reassignment";
@@ -102,7 +103,8 @@ public final class TopicJournal implements ReassignmentJournal {
         }
 
         /**
-         * Sets how long an owner may be silent before another process takes over. {@code open} waits up to that long after a crash.
+         * Sets how long an owner may go without renewing its lease before another process takes over. {@code open} waits up to that long
+         * after a crash.
          *
          * @param duration at least 3 s. If not set, 30 s.
          * @return this builder

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The output of {@code kafka-reassign-partitions}: {@code --generate} prints both assignments, {@code --execute} the
- * current one.
+ * The output of {@code kafka-reassign-partitions}: {@code --generate} prints the current and the proposed assignment, and {@code --execute}
+ * prints only the current assignment.
  *
  * @param current the current assignment, which is the file for a rollback
- * @param proposed what the tool proposes; empty if it printed none
+ * @param proposed the proposed assignment; empty if the tool printed none
  */
 public record GeneratedAssignments(PartitionAssignment current, Optional<PartitionAssignment> proposed) {
     /** The words before the JSON; other text before it, such as a line of a log, is passed over. */
@@ -28,9 +28,9 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
     private static final int MOST_TEXT = 1 << 16;
 
     /**
-     * Reads a file in UTF-8 or UTF-16. Plain JSON is the current assignment.
+     * Reads a file in UTF-8 or UTF-16. A file that contains only JSON is read as the current assignment.
      *
-     * @param file what the tool printed
+     * @param file the tool's output
      * @return both assignments
      * @throws IOException if it cannot be read
      */
@@ -41,12 +41,12 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
     }
 
     /**
-     * Reads what the tool printed.
+     * Reads the tool's output.
      *
      * @param in UTF-8; read to its end and not closed
      * @return both assignments
      * @throws IOException if it cannot be read
-     * @throws ReassignmentJsonException if it is not what the tool prints
+     * @throws ReassignmentJsonException if the input is not in the tool's output format
      */
     public static GeneratedAssignments read(InputStream in) throws IOException {
         Text text = new Text(in);

@@ -19,8 +19,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A current or target replica assignment, read from the JSON of {@code kafka-reassign-partitions}. Sorted by topic and partition, and
- * stored in arrays.
+ * A current or target replica assignment, read from the JSON of {@code kafka-reassign-partitions}. The entries are sorted by topic and
+ * partition, and stored in arrays.
  *
  * <p>Like Kafka's parser, this rejects a version other than 1, no partitions, a partition named twice, no replicas, a broker named twice,
  * and different numbers of {@code log_dirs} and replicas. It also rejects a negative number, a field given twice, and text after the JSON.
@@ -94,9 +94,10 @@ public final class PartitionAssignment {
     }
 
     /**
-     * Reads JSON, or the current assignment in the output of {@code kafka-reassign-partitions} with {@code --generate} or {@code
-     * --execute}. If a proposal follows, a plan of these {@link #targets} warns of it, and is refused if it would change nothing. {@link
-     * GeneratedAssignments} reads both.
+     * Reads JSON, or the current assignment in the output of {@code kafka-reassign-partitions} with {@code --generate} or
+     * {@code --execute}. If the output also contains a proposed assignment, this method ignores the proposal. A plan that is made from the
+     * {@link #targets} then warns about the ignored proposal, and is refused if the plan would change nothing. To read both assignments,
+     * use {@link GeneratedAssignments}.
      *
      * @param in UTF-8; read to its end and not closed
      * @return the assignment
@@ -107,11 +108,7 @@ public final class PartitionAssignment {
         return GeneratedAssignments.first(in);
     }
 
-    /**
-     * Returns how many partitions there are.
-     *
-     * @return 1 or more
-     */
+    /** {@return the number of partitions; 1 or more} */
     public int size() {
         return partitions.length;
     }
@@ -158,10 +155,10 @@ public final class PartitionAssignment {
      * Converts this to a cluster's current placement, for planning. Topic ids and {@code min.insync.replicas} are not known, and all
      * replicas count as in sync. Log dirs are left out.
      *
-     * @param brokers the brokers; one that holds a replica and is not among them becomes an offline broker without a rack
+     * @param brokers the brokers. A broker that holds a replica but is not listed here becomes an offline broker without a rack
      * @param sizes the partition sizes
      * @return the map
-     * @throws ReassignmentJsonException if a topic lacks a partition below its highest
+     * @throws ReassignmentJsonException if the partition numbers of a topic have a gap
      */
     public ReplicaMap toReplicaMap(List<PlacementBroker> brokers, Sizes sizes) {
         requireWholeTopics();

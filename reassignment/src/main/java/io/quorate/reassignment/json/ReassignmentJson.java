@@ -26,8 +26,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Writes the JSON that {@code kafka-reassign-partitions} takes with {@code --reassignment-json-file}: UTF-8, a line for each
- * partition, written as a stream that is flushed and not closed. Also reads its {@code --topics-to-move-json-file}.
+ * Writes the JSON that {@code kafka-reassign-partitions} takes with {@code --reassignment-json-file}. The output is UTF-8 with one line per
+ * partition, and the stream is flushed but not closed. This class also reads the tool's {@code --topics-to-move-json-file}.
  */
 public final class ReassignmentJson {
     private static final JsonFactory JSON =
@@ -80,7 +80,7 @@ public final class ReassignmentJson {
      * @param file in UTF-8 or UTF-16
      * @return the names, sorted; at least one
      * @throws IOException if it cannot be read
-     * @throws IllegalArgumentException if it is not valid JSON of this format, or names no topic or one twice
+     * @throws IllegalArgumentException if it is not valid JSON of this format, names no topic, or names a topic twice
      */
     public static Set<String> readTopicsToMove(Path file) throws IOException {
         try (JsonParser json = JSON.createParser(TextFile.read(file))) {

@@ -27,7 +27,7 @@ public final class ReassignmentJsonException extends IllegalArgumentException {
     /**
      * Returns the errors in the input.
      *
-     * @return the first problems of each kind, each with its location; more than the message shows
+     * @return the first problems of each kind, each with its location. The list can have more entries than the message shows
      */
     public List<String> problems() {
         return List.copyOf(problems);

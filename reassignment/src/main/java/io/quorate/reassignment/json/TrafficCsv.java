@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Saves and reads {@link TrafficRates}, to measure at the peak and move at night, or to take rates from a monitoring system.
+ * Saves and reads {@link TrafficRates}. Use it to measure traffic at peak time and move replicas at night, or to import rates from a
+ * monitoring system.
  *
  * <pre>
  * # limitation: Consumers that do not commit offsets are not counted.
@@ -25,7 +26,7 @@ import org.apache.kafka.common.TopicPartition;
  * orders,0,52000.5,104001
  * </pre>
  *
- * <p>Rates are bytes per second of clients, without replication. Other lines that start with {@code #} are ignored.
+ * <p>Rates are client traffic in bytes per second, without replication. Other lines that start with {@code #} are ignored.
  */
 public final class TrafficCsv {
     private static final String COLUMNS = "topic,partition,bytes_in,bytes_out";
@@ -57,8 +58,9 @@ public final class TrafficCsv {
     }
 
     /**
-     * Reads rates, also as spreadsheets save them: UTF-8 or UTF-16; commas, semicolons or tabs; a decimal point or comma. The header is
-     * optional, and may have more columns or another order.
+     * Reads rates, including files that a spreadsheet has saved. The encoding may be UTF-8 or UTF-16, the separator may be a comma,
+     * semicolon or tab, and numbers may have a decimal point or a decimal comma. The header is optional, and may have more columns or
+     * another order.
      *
      * @param file the file
      * @return the rates with their limitations

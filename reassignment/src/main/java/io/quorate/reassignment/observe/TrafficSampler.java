@@ -74,8 +74,8 @@ public final class TrafficSampler {
      * Polls the cluster for a while, up to 61 times, and returns the mean rates. Changes nothing. Blocks for the duration, or longer if
      * brokers are slow to respond.
      *
-     * <p>A call that fails or is denied does not end the sample, but is named in {@link TrafficRates#limitations()}. A partition that
-     * could not be measured has no entry, so a rate of 0 bytes in always means that it received nothing.
+     * <p>A call that fails or is denied does not end the sample, but is named in {@link TrafficRates#limitations()}. A partition that could
+     * not be measured has no entry, so a {@code bytesIn} of 0 always means that the partition received nothing.
      *
      * @param duration should span several commits of every consumer group; a minute suits Kafka's defaults
      * @return the rates of the partitions that exist at the end

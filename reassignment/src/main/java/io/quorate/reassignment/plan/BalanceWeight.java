@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-/** What is balanced across brokers, in proportion to their capacity. */
+/** The quantity that is balanced across brokers, in proportion to their capacity. */
 public enum BalanceWeight {
     /** The number of replicas. */
     COUNT,

@@ -11,12 +11,12 @@ public enum MoveReason {
     REPLICATION_FACTOR_RAISED,
     /** The partition loses replicas. */
     REPLICATION_FACTOR_LOWERED,
-    /** Its replicas were not spread over racks as the rule requires. */
+    /** The partition's replicas were not spread over racks as the {@link RackRule} requires. */
     RACKS,
     /** A new broker gets its share. */
     NEW_BROKER,
     /** A broker held more than its share, or another less. */
     BALANCE,
-    /** Only the order of its replicas changes, so that another one leads. No data is copied. */
+    /** Only the order of the replicas changes, so that another replica leads. No data is copied. */
     LEADERSHIP
 }

@@ -6,9 +6,10 @@ import java.util.List;
 /**
  * How much a plan moves, and the least that any plan with the same balance could move.
  *
- * <p>The request's {@link PlacementStrategy} says which balance that is. By default it is each topic's spread and the brokers' replica
- * counts, and for the bytes also their disk usage. Such a bound is a sum that no plan can beat, and may be out of reach. With {@link
- * PlacementStrategy#TOTALS_ONLY} it is the brokers' totals alone, and by count the plan reaches it unless a warning says otherwise.
+ * <p>The request's {@link PlacementStrategy} defines the balance. By default, the balance covers the spread of each topic and the replica
+ * count of each broker; the bound on bytes also covers the brokers' disk usage. No plan can move less than this bound, but even the best
+ * plan may have to move more. With {@link PlacementStrategy#TOTALS_ONLY}, the balance covers only each broker's total. A plan that balances
+ * these totals by replica count reaches the bound, unless a warning says otherwise.
  *
  * @param moves replicas that are copied to a broker that had none of that partition, or, with {@link ReassignmentGoal.EvenLogDirs}, to
  *     another log dir; reordering does not count
@@ -28,9 +29,11 @@ public record MovementBound(
         OVERFLOW,
         /** Brokers hold less than the balance requires: the deficit must move to them. */
         UNDERFLOW,
-        /** The same per rack, where racks force how many replicas each rack holds, or per topic, where topics are spread. */
+        /**
+         * The excess or deficit is counted per rack if the rack rule fixes each rack's replica count, or per topic if topics are spread.
+         */
         POOLS,
-        /** The exact optimum of the flow problem; its dual is the proof. */
+        /** The bound is the exact optimum of the placement as a network flow problem. The dual solution proves it. */
         FLOW_DUAL
     }
 

@@ -4,10 +4,10 @@ package io.quorate.reassignment.plan;
 /** How much of a cluster may be moved to reach a goal. */
 public enum MovementPolicy {
     /**
-     * Only required moves are made: replicas on removed brokers, new replicas, and replicas that break the rack rule. {@code Decommission},
-     * {@code ReplaceBroker} and {@code RepairLogDirs} move the latter only with {@link RackRule#STRICT}, and {@code
-     * ChangeReplicationFactor} never does; their plans recommend {@code RepairRacks} instead. An offline broker keeps its replicas unless
-     * the goal names it.
+     * The plan only moves replicas off removed brokers, adds new replicas, and repairs violations of the rack rule. {@code Decommission},
+     * {@code ReplaceBroker} and {@code RepairLogDirs} repair rack violations only with {@link RackRule#STRICT}, and
+     * {@code ChangeReplicationFactor} never repairs them; their plans recommend {@code RepairRacks} instead. An offline broker keeps its
+     * replicas unless the goal names it.
      */
     FORCED_ONLY,
     /** Replicas move onto the new brokers only; no broker that was there before receives one. */

@@ -28,20 +28,12 @@ public record PartitionMove(TopicPartition partition, List<Integer> from, List<I
         }
     }
 
-    /**
-     * Returns the replicas that are new.
-     *
-     * @return node ids in the order of {@link #to()}
-     */
+    /** {@return the node ids of the new replicas, in the order of {@link #to()}} */
     public List<Integer> adding() {
         return to.stream().filter(node -> !from.contains(node)).toList();
     }
 
-    /**
-     * Returns the replicas that are removed.
-     *
-     * @return node ids in the order of {@link #from()}
-     */
+    /** {@return the node ids of the removed replicas, in the order of {@link #from()}} */
     public List<Integer> removing() {
         return from.stream().filter(node -> !to.contains(node)).toList();
     }

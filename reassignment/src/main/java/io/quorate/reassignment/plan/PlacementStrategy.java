@@ -2,7 +2,7 @@
 package io.quorate.reassignment.plan;
 
 /**
- * Decides which of the replicas that could move do move, and which replicas lead.
+ * Decides which of the eligible replicas move, and which replicas lead.
  *
  * <p>Later releases may add constants.
  */
@@ -13,13 +13,13 @@ public enum PlacementStrategy {
      */
     SPREAD_TOPICS,
     /**
-     * Balances only the brokers' totals of the {@link BalanceWeight}, and copies as little as possible. By count that moves the
-     * smallest partitions, so a new broker may get no traffic.
+     * Balances only the brokers' totals of the {@link BalanceWeight}, and copies as little as possible. With {@link BalanceWeight#COUNT},
+     * this strategy moves the smallest partitions, so a new broker may get no traffic.
      */
     TOTALS_ONLY,
     /**
-     * Balances the traffic, and copies as few bytes as it can. Disks and topics may stay uneven, so the result holds only as long as
-     * the traffic does. Needs {@link TrafficRates}.
+     * Balances the traffic, and copies as few bytes as it can. Disks and topics may stay uneven, so the balance lasts only until the
+     * traffic pattern changes. Needs {@link TrafficRates}.
      */
     TRAFFIC_ONLY
 }

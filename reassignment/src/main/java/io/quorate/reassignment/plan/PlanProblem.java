@@ -10,11 +10,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /** A reason why there is no valid plan. */
 public sealed interface PlanProblem extends Finding {
-    /**
-     * Describes the problem and its remedy.
-     *
-     * @return one or two sentences
-     */
+    /** {@return the problem and its remedy, in one or two sentences} */
     String describe();
 
     /** {@return {@code ERROR}: a plan with a problem is rejected} */
@@ -66,7 +62,7 @@ public sealed interface PlanProblem extends Finding {
      *
      * @param topic the topic
      * @param replicationFactor the target replication factor
-     * @param brokers how many brokers may hold them
+     * @param brokers how many brokers may hold the topic's replicas
      */
     record TooFewBrokers(String topic, int replicationFactor, int brokers) implements PlanProblem {
         @Override

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * The result of checking a plan with code that is independent of the planner.
  *
- * @param findings what is wrong with the plan, each with values; empty if all figures and rules hold
+ * @param findings the errors in the plan, each with the values involved; empty if all figures and rules hold
  * @param drift the changes in the cluster since the plan was made; empty if there are none
- * @param recomputed the recounted moves and bytes, with lower bounds derived from the brokers in the plan's proof
+ * @param recomputed the recounted moves and bytes, with lower bounds derived from the brokers in {@link MovementBound#cut()}
  */
 public record PlanVerification(List<String> findings, List<String> drift, MovementBound recomputed) {
     /** Copies the lists. */
@@ -20,20 +20,12 @@ public record PlanVerification(List<String> findings, List<String> drift, Moveme
         drift = List.copyOf(drift);
     }
 
-    /**
-     * Returns whether all figures and rules are verified, and the cluster has not changed since the plan was made.
-     *
-     * @return {@code true} if nothing was found
-     */
+    /** {@return whether all figures and rules are verified, and the cluster has not changed since the plan was made} */
     public boolean holds() {
         return findings.isEmpty() && drift.isEmpty();
     }
 
-    /**
-     * Returns the result as human-readable text.
-     *
-     * @return a line, or one for each thing that was found
-     */
+    /** {@return the result as human-readable text, with one line per finding, or a single line if there are no findings} */
     public String describe() {
         return holds()
                 ? "The plan is valid."

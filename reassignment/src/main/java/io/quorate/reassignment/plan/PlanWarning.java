@@ -22,15 +22,18 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         MIN_ISR,
         /** A broker holds more replicas than is advisable. */
         REPLICAS_PER_BROKER,
-        /** Brokers end further from their share than the policy aims for. */
+        /** After the moves, brokers are further from their share than the policy aims for. */
         BALANCE,
-        /** The only live replica of a partition moves: while it is copied there is no other. */
+        /** The only live replica of a partition moves, so the partition has no redundancy during the copy. */
         SINGLE_REPLICA,
         /** A replica is offline or out of sync. */
         OFFLINE,
         /** Sizes or free disk space are not known. */
         SIZES,
-        /** The exact search reached its step limit; the gap says how far the plan may be from the optimum. */
+        /**
+         * The search for the optimal plan reached its step limit. {@link MovementBound#gap()} says how far the plan may be from the
+         * optimum.
+         */
         BUDGET,
         /** The traffic rates are incomplete, or were not used. */
         TRAFFIC,
@@ -40,7 +43,7 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         CLAIMED,
         /** The plan can trigger a bug that the Kafka release of some of its brokers may have. */
         KAFKA_BUG,
-        /** A receiving broker keeps fewer records than the current leader, or accepts only smaller ones. */
+        /** A receiving broker keeps fewer records than the current leader, or accepts only smaller records. */
         RECEIVER_SETTINGS
     }
 

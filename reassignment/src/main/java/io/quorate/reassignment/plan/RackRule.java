@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-/** How the replicas of a partition are spread over racks: each rack holds between floor and ceiling of RF / racks. */
+/**
+ * How the replicas of a partition are spread over racks: each rack holds the replication factor divided by the number of racks, rounded up
+ * or down.
+ */
 public enum RackRule {
     /** If there are several racks, a plan that leaves two replicas of a partition in one rack is refused. */
     STRICT,

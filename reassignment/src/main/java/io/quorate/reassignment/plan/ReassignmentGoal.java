@@ -18,21 +18,27 @@ import java.util.stream.IntStream;
  * ReassignmentPlan plan = Reassignments.of(quorate).plan(ReassignmentGoal.decommission(3));
  * }</pre>
  *
- * <p>If topics are hidden, or that cannot be checked, {@code Decommission}, {@code ReplaceBroker} and
- * {@code EvacuateLeadership} are refused unless the request's filter excludes all topics that are known to be hidden.
- * {@code RelieveBrokers}, {@code RelieveDisks}, {@code EvenLogDirs} and {@code EmptyLogDir} are refused. {@code ExplicitTarget} and
- * {@code ChangeReplicationFactor} of named topics run, and so does {@code MoveTopics}, which is incomplete if one of
- * its topics is hidden. Other goals cover the visible topics, and say so. This is checked in the plan, at the start,
- * and before a run reports success.
+ * <p>A topic is hidden if the principal may not describe it. These rules apply if topics are hidden, or their visibility cannot be checked:
+ *
+ * <ul>
+ *   <li>{@code Decommission}, {@code ReplaceBroker} and {@code EvacuateLeadership} are refused, unless the hidden topics are known and the
+ *       request's filter excludes all of them.
+ *   <li>{@code RelieveBrokers}, {@code RelieveDisks}, {@code EvenLogDirs} and {@code EmptyLogDir} are refused.
+ *   <li>{@code ExplicitTarget}, {@code MoveTopics}, and {@code ChangeReplicationFactor} for named topics are allowed. {@code MoveTopics}
+ *       does not complete if one of its own topics is hidden.
+ *   <li>Other goals cover only the visible topics, and report this limitation.
+ * </ul>
+ *
+ * <p>Visibility is checked during planning, at the start of a run, and before a run reports success.
  *
  * <p>Later releases may add goals, so a switch over them needs a default.
  */
 public sealed interface ReassignmentGoal {
-    /** Gives every broker its share. Uses {@link MovementPolicy#FULL_BALANCE} by default. */
+    /** Gives every broker its share of replicas. Uses {@link MovementPolicy#FULL_BALANCE} by default. */
     record Rebalance() implements ReassignmentGoal {}
 
     /**
-     * Gives new brokers their share. Uses {@link MovementPolicy#NEW_BROKERS_ONLY} by default.
+     * Gives new brokers their share of replicas. Uses {@link MovementPolicy#NEW_BROKERS_ONLY} by default.
      *
      * @param brokers the node ids of the new brokers
      */
@@ -48,9 +54,10 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves all replicas off brokers, which may be dead. Other offline brokers keep theirs, and before Kafka 4.3
-     * their partitions finish moving only when they are back: name all lost brokers. A plan from a cluster state is refused
-     * if such a move could not be cancelled. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     * Moves all replicas off brokers, which may be dead. Name all lost brokers in one goal, because an offline broker that is not named
+     * keeps its replicas. Before Kafka 4.3, a partition that keeps an offline replica cannot finish moving until that broker is back. If
+     * the partition is also below {@code min.insync.replicas}, its move could not be cancelled either, so a plan that is made from an
+     * observed cluster state is refused. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      *
      * @param brokers the node ids of the brokers to remove
      */
@@ -87,9 +94,9 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Sets the replication factor of every partition in scope. An increase only adds replicas. A decrease only removes, in this order: replicas
-     * that are offline, out of sync, in a rack that holds another one, on the fullest broker; never the preferred leader
-     * while it is live. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     * Sets the replication factor of every partition in scope. An increase only adds replicas. A decrease only removes replicas: first
+     * offline replicas, then out-of-sync replicas, then replicas that share a rack, and then replicas on the fullest broker. The preferred
+     * leader is never removed while it is live. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      *
      * @param replicationFactor for topics that {@code byTopic} does not name; 0 leaves them unchanged
      * @param byTopic the replication factors of individual topics
@@ -98,7 +105,8 @@ public sealed interface ReassignmentGoal {
         /**
          * Copies the map and checks the numbers.
          *
-         * @throws IllegalArgumentException if a number is below 1 (or 0 for the first), or no change is requested
+         * @throws IllegalArgumentException if {@code replicationFactor} is negative, a value in {@code byTopic} is below 1, or no change is
+         *     requested
          */
         public ChangeReplicationFactor {
             byTopic = Map.copyOf(new TreeMap<>(byTopic));
@@ -122,10 +130,10 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves replicas off the fullest brokers until none holds more than a multiple of its share of bytes. It moves nothing else, and
-     * copies as few bytes as possible. The plan is empty, and warns, if no broker's excess would shrink by more than the margin of
-     * {@link EvenLogDirs}. If a plan warns that a broker stays above the limit, a second plan may relieve it further, because the search
-     * does not try every way to pack large replicas.
+     * Moves replicas off the fullest brokers until none holds more than a multiple of its share of bytes. It moves nothing else, and copies
+     * as few bytes as possible. If no broker's excess bytes would shrink by more than the minimum gain that {@link EvenLogDirs} describes,
+     * the plan is empty and has a warning. If a plan warns that a broker stays above the limit, a second plan may relieve it further,
+     * because the search does not try every way to pack large replicas.
      *
      * @param mostOfShare how many times its share a broker may hold, for example 1.2; shares are proportional to broker capacity
      */
@@ -153,7 +161,8 @@ public sealed interface ReassignmentGoal {
      * copies as few bytes as possible. Receiving brokers stay below the limit. Needs Kafka 3.3, which reports disk sizes (KIP-827).
      *
      * <p>Usage includes files that are not replicas. Kafka deletes moved replicas after {@code log.segment.delete.delay.ms} (one minute by
-     * default), and the run waits for that. It is incomplete if a disk then exceeds the limit by more than the request's byte tolerance.
+     * default), and the run waits for the deletion. The run is incomplete if a disk then exceeds the limit by more than the request's byte
+     * tolerance.
      *
      * @param mostUsed the highest allowed disk usage as a fraction, for example 0.8
      */
@@ -177,11 +186,13 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves replicas between the log dirs of a broker until none holds more than its share of the broker's bytes, within the
-     * request's tolerance. Shares are proportional to disk size, if known. Nothing crosses the network, and as few bytes as possible
-     * are copied. So that traffic does not give every new plan something to move, the plan is empty unless the excess of a log dir
-     * would shrink by two fifths of the tolerance, by default 2 % of its bytes that may move. For the same reason, a log dir may exceed
-     * its limit by one fifth of the tolerance to take a replica that fits nowhere else.
+     * Moves replicas between the log dirs of a broker until none holds more than its share of the broker's bytes, within the request's
+     * tolerance. Shares are proportional to disk size, if known. Nothing crosses the network, and as few bytes as possible are copied.
+     *
+     * <p>The plan is empty unless the excess bytes of some log dir would shrink by a minimum gain. The minimum gain is two fifths of the
+     * tolerance. With the default tolerance, the gain must be 2 % of the movable bytes in that log dir. Without this minimum, normal
+     * traffic would give every new plan something to move. For the same reason, a log dir may exceed its limit by one fifth of the
+     * tolerance to take a replica that fits nowhere else.
      *
      * @param brokers the node ids of the brokers; empty for all
      */
@@ -193,9 +204,9 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves all replicas of a log dir to the other log dirs of its broker, so that its disk can be removed. Nothing crosses
-     * the network. The run also moves the replicas that are created there meanwhile. Afterwards, the broker puts new ones there again
-     * unless you have cordoned the log dir (Kafka 4.3).
+     * Moves all replicas of a log dir to the other log dirs of its broker, so that its disk can be removed. Nothing crosses the network.
+     * The run also moves the replicas that are created there meanwhile. Afterwards, the broker puts new replicas there again unless you
+     * have cordoned the log dir (Kafka 4.3).
      *
      * @param broker the node id of the broker
      * @param logDir the path, as the broker reports it
@@ -203,9 +214,9 @@ public sealed interface ReassignmentGoal {
     record EmptyLogDir(int broker, String logDir) implements ReassignmentGoal {}
 
     /**
-     * Replaces the replicas in failed log dirs with copies on other brokers, and changes no other partition. A partition
-     * without an in-sync replica to copy from, or another broker to copy to, stays, with a warning. {@link Rebalance} replaces
-     * them too, except with {@link PlacementStrategy#TOTALS_ONLY}. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     * Replaces the replicas in failed log dirs with copies on other brokers, and changes no other partition. If a partition has no in-sync
+     * replica to copy from, or no other broker to copy to, the plan leaves it unchanged and has a warning. {@link Rebalance} also replaces
+     * replicas in failed log dirs, except with {@link PlacementStrategy#TOTALS_ONLY}. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      */
     record RepairLogDirs() implements ReassignmentGoal {}
 
@@ -247,8 +258,8 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Puts topics on exactly these brokers, spread evenly, like {@code kafka-reassign-partitions.sh --generate --broker-list}, but
-     * moves only the replicas that have to. The other brokers keep their other topics and stay in use.
+     * Puts topics on exactly these brokers, spread evenly, like {@code kafka-reassign-partitions.sh --generate --broker-list}, but moves
+     * only the replicas that must move. The other brokers keep their other topics and stay in use.
      *
      * @param topics the names
      * @param brokers the node ids

@@ -22,7 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moves that reach a goal, with their reasons and a lower bound; or the problems that prevent a valid plan.
+ * The moves that reach a goal, with their reasons and a lower bound on the movement needed. If the goal cannot be reached, the plan lists
+ * the problems instead.
  *
  * <p>Immutable. Plans are stored in arrays, and the lists create their elements on access.
  */
@@ -87,11 +88,7 @@ public final class ReassignmentPlan implements Plan {
         this.elections = elections;
     }
 
-    /**
-     * Returns the cluster that the plan is for.
-     *
-     * @return its id; empty if the plan was made from files without a cluster id
-     */
+    /** {@return the id of the plan's cluster; empty if the plan was made from files without a cluster id} */
     public String clusterId() {
         return clusterId;
     }
@@ -110,11 +107,7 @@ public final class ReassignmentPlan implements Plan {
         return before;
     }
 
-    /**
-     * Returns the placement after the plan has been executed.
-     *
-     * @return the replicas after; the same as before if there are problems
-     */
+    /** {@return the placement after the plan has been executed; the same as {@link #before()} if the plan has problems} */
     public ReplicaMap after() {
         return after;
     }
@@ -128,23 +121,22 @@ public final class ReassignmentPlan implements Plan {
         return moves;
     }
 
-    /**
-     * Returns why each partition changes.
-     *
-     * @return in the order of {@link #moves()}
-     */
+    /** {@return the reason for each move, in the order of {@link #moves()}} */
     public List<MoveReason> reasons() {
         return explanation.reasons();
     }
 
-    /** {@return the replicas that should be in a certain log dir} Brokers choose for the others, by count, unless that may fill a disk. */
+    /**
+     * {@return the replicas that should be in a certain log dir} For other replicas, the broker chooses the log dir by partition count. If
+     * the broker's choice could fill a disk, the plan assigns the log dir.
+     */
     public List<LogDirMove> logDirMoves() {
         return explanation.logDirMoves();
     }
 
     /**
-     * Returns the partitions whose leader the run will change to the preferred one, whether or not their replicas change. The run
-     * reads the leaders again, so these are not among the {@link #facts()}: a leader change does not invalidate a stored plan.
+     * Returns the partitions whose leader the run will change to the preferred one, whether or not their replicas change. The run reads the
+     * leaders again, so the elections are not among the {@link #facts()}: a leader change does not invalidate a stored plan.
      *
      * @return each partition with the node id of its new leader, in the order of topics and partitions; empty if the plan was made
      *     from a {@link ReplicaMap}, which has no current leaders
@@ -157,11 +149,7 @@ public final class ReassignmentPlan implements Plan {
         return Collections.unmodifiableMap(leaders);
     }
 
-    /**
-     * Returns how much the plan copies, and the lower bound.
-     *
-     * @return the bound, with its proof
-     */
+    /** {@return how much the plan copies, and the lower bound with its proof} */
     public MovementBound bound() {
         return explanation.bound();
     }
@@ -176,20 +164,12 @@ public final class ReassignmentPlan implements Plan {
         return explanation.problems();
     }
 
-    /**
-     * Returns whether there is nothing to do.
-     *
-     * @return {@code true} if there are no moves and no {@link #elections()}
-     */
+    /** {@return whether the plan has no moves and no {@link #elections()}} */
     public boolean isEmpty() {
         return moves.isEmpty() && explanation.logDirMoves().isEmpty() && elections.length == 0;
     }
 
-    /**
-     * Returns why there is nothing to do.
-     *
-     * @return one sentence; empty if the plan has moves, elections or problems
-     */
+    /** {@return one sentence that explains why there is nothing to do; empty if the plan has moves, elections or problems} */
     public Optional<String> whyEmpty() {
         return explanation.whyEmpty().filter(why -> elections.length == 0);
     }
@@ -199,7 +179,7 @@ public final class ReassignmentPlan implements Plan {
      * cluster has changed since the plan was made.
      *
      * @param state the cluster as it is now; {@link #before()} to check the plan alone
-     * @return what was found
+     * @return the errors in the plan and the changes in the cluster
      */
     public PlanVerification verify(ReplicaMap state) {
         return PlanVerifier.verify(this, state);
@@ -261,7 +241,7 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Returns advice on the data that the plan copies: how much it is, a throttle for it, and the topics that account for most of it.
+     * Returns advice on the data that the plan copies: the amount, a suggested throttle, and the topics that account for most of it.
      *
      * @return sentences; none if the plan copies no data
      */

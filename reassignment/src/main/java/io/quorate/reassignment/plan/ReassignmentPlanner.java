@@ -36,11 +36,12 @@ public final class ReassignmentPlanner {
     private ReassignmentPlanner() {}
 
     /**
-     * Plans from an observed cluster state. Required data that could not be read is reported as a problem of the plan, never guessed.
-     * A receiver that keeps fewer records than the leader is a warning, because a state has no records; the run reads them before it starts.
+     * Plans from an observed cluster state. Required data that could not be read is reported as a problem of the plan, never guessed. If a
+     * receiving broker retains fewer records than the leader, the plan only gets a warning, because a cluster state does not show whether
+     * existing records would be deleted. The run checks the records before it starts.
      *
-     * @param state the observed brokers, topics and ongoing reassignments; log dirs unless only leaders change; topic
-     *     configs where the replication factor changes
+     * @param state the observed brokers, topics and ongoing reassignments. The state must also include log dirs unless only leaders change,
+     *     and topic configs if the replication factor changes
      * @param request what to plan
      * @return the plan, which has problems if the goal cannot be reached
      */
@@ -49,11 +50,13 @@ public final class ReassignmentPlanner {
     }
 
     /**
-     * Plans from an observed cluster state, and refuses a receiver whose retention or cleanup policy would delete existing records.
+     * Plans from an observed cluster state, and reports a problem if the retention or cleanup policy of a receiving broker would delete
+     * existing records.
      *
      * @param state the cluster, with the configs of its brokers and topics
      * @param request what to plan
-     * @param oldestRecords gives the time of the first record of each partition where it is known; called only if a receiver keeps less
+     * @param oldestRecords gives the time of the first record of each partition where it is known; called only if a receiving broker
+     *     retains fewer records than the leader
      * @return the plan, which has problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A goal, which topics may move for it, and under which limits.
+ * The input of the planner: a goal, the topics that may move, and the limits that the plan must respect.
  *
  * <p>Immutable, and as thread-safe as the predicates it was given.
  */
@@ -132,7 +132,7 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Returns whether a topic is in scope. Partitions of others count as load, and stay where they are.
+     * Returns whether a topic is in scope. Partitions of other topics count as load, and stay where they are.
      *
      * @param topic its name
      * @return {@code true} if it may be changed
@@ -168,19 +168,16 @@ public final class ReassignmentRequest {
         return dataLossAllowedOn;
     }
 
-    /**
-     * Returns the relative broker capacities that the request sets.
-     *
-     * @return capacity by node id, 1 for a standard broker
-     */
+    /** {@return the relative broker capacities that the request sets, by node id; a standard broker has capacity 1} */
     public Map<Integer, Double> capacities() {
         return capacities;
     }
 
     /**
-     * Checks whether a topic listing may lack topics that this request covers. That is never so for a goal that names its topics.
+     * Checks whether a topic listing may lack topics that this request covers. The listing always suffices for a goal that names its
+     * topics.
      *
-     * @param visibility what is known about the listing
+     * @param visibility whether the listing omits topics that the principal may not describe
      * @return the reason and the remedy; empty if the listing suffices
      */
     public Optional<Gap> omittedTopics(TopicVisibility visibility) {
@@ -329,8 +326,9 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets which brokers receive neither replicas nor leadership, besides those that cannot. If not set, none. A plan may
-         * move replicas away from them. They remain the preferred leader of those that stay, unless the goal evacuates them.
+         * Sets which brokers receive neither replicas nor leadership, in addition to the brokers that are unable to receive any. If not
+         * set, none. A plan may move replicas away from them. An excluded broker keeps its preferred leadership of the partitions that stay
+         * on it, unless the goal moves leadership off that broker.
          *
          * @param brokers their node ids
          * @return this builder
@@ -342,7 +340,7 @@ public final class ReassignmentRequest {
 
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. The plan then warns instead of being refused. If not set, none. It is stored with the plan.
+         * leader keeps. The plan then warns instead of being refused. If not set, none. This setting is stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder
@@ -354,8 +352,9 @@ public final class ReassignmentRequest {
 
         /**
          * Sets the relative capacities of brokers. Brokers that are not named have the capacity of their {@link PlacementBroker}, usually
-         * 1. If no capacity is given here or there, shares follow the size of each broker's smallest log dir (Kafka 3.3) times their
-         * number, because Kafka fills log dirs by count.
+         * 1. If neither the request nor a {@code PlacementBroker} sets a capacity, each broker's capacity is the size of its smallest log
+         * dir (reported since Kafka 3.3) times its number of log dirs. The smallest log dir counts because Kafka fills log dirs by
+         * partition count.
          *
          * @param byBroker capacity by node id, more than 0
          * @return this builder
@@ -414,8 +413,8 @@ public final class ReassignmentRequest {
 
         /**
          * Sets how many steps the exact search of {@link PlacementStrategy#TOTALS_ONLY} may take before it returns its best result, with a
-         * warning. If not set, as many as the optimum needs below 200,000 replicas, and a bounded number above. This is a count, not a
-         * time, so that the same input gives the same plan everywhere.
+         * warning. If not set, the search is unlimited in clusters with fewer than 200,000 replicas, and limited in larger clusters. This
+         * is a count, not a time, so that the same input gives the same plan everywhere.
          *
          * @param steps 0 for no exact search, or more
          * @return this builder

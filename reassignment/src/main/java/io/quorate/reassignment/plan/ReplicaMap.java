@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The placement of replicas on brokers: the planner's model of a cluster, in compact arrays.
  *
- * <p>Partitions are numbered consecutively, topic by topic; each has its replicas in consecutive slots, the preferred leader first; a slot
- * holds the index of a broker. A million partitions of three replicas take about 40 MB, with no object per partition.
+ * <p>Partitions are numbered consecutively, topic by topic. Each replica has a slot, which is a position in one array. The replicas of a
+ * partition have consecutive slots, with the preferred leader first. A slot holds the index of a broker. A million partitions of three
+ * replicas take about 40 MB, with no object per partition.
  *
  * <p>Immutable.
  */
@@ -89,9 +90,9 @@ public final class ReplicaMap {
     }
 
     /**
-     * Converts an observed state for the planner: a broker is offline if it is fenced, and receives nothing if all its log dirs are
-     * cordoned or failed, or were requested but unreadable; a partition that is being reassigned counts with its target replicas. {@link
-     * ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks whether the state suffices for a request.
+     * Converts an observed state for the planner. A fenced broker counts as offline. A broker receives no replicas if all its log dirs are
+     * cordoned or have failed, or if the request for its log dirs failed. A partition that is being reassigned counts with its target
+     * replicas. {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks whether the state suffices for a request.
      *
      * @param state the observed state
      * @return the map
@@ -134,11 +135,7 @@ public final class ReplicaMap {
         return -1;
     }
 
-    /**
-     * Returns the topics.
-     *
-     * @return in alphabetical order
-     */
+    /** {@return the topics, in alphabetical order} */
     public List<Topic> topics() {
         return topics;
     }
@@ -208,7 +205,7 @@ public final class ReplicaMap {
      * Returns whether a replica was in the ISR.
      *
      * @param slot the slot
-     * @return {@code true} if it was in sync, or nothing is known
+     * @return {@code true} if it was in sync, or the ISR is unknown
      */
     public boolean isInSync(int slot) {
         return !outOfSync.get(slot);
@@ -258,11 +255,7 @@ public final class ReplicaMap {
         return nodes;
     }
 
-    /**
-     * Returns the load of every broker.
-     *
-     * @return in the order of {@link #brokers()}
-     */
+    /** {@return the load of every broker, in the order of {@link #brokers()}} */
     public List<BrokerLoad> loads() {
         int[] replicas = new int[brokers.size()];
         int[] leaders = new int[brokers.size()];

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Builds a {@link ReplicaMap}, topic by topic in alphabetical order, partition by partition. Not thread-safe.
  *
- * <p>A replica on a broker that was not named makes that broker an offline one without a rack.
+ * <p>If a replica is on a broker that was not passed to {@link ReplicaMap#builder}, that broker is added as offline and without a rack.
  */
 @CanIgnoreReturnValue
 public final class ReplicaMapBuilder {
@@ -113,7 +113,8 @@ public final class ReplicaMapBuilder {
     }
 
     /**
-     * Sets the log dir of a replica of the last added partition. By default it is unknown, which matters only for brokers with several.
+     * Sets the log dir of a replica of the last added partition. By default it is unknown, which matters only for brokers with several log
+     * dirs.
      *
      * @param position its position among the replicas, from 0
      * @param place the index of the log dir among those of its broker, from 0

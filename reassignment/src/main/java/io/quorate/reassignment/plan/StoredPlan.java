@@ -24,7 +24,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal, public only for another package of Quorate: makes a plan of stored moves and the cluster as it is now, so that sizes are
+ * Internal, public only for another package of Quorate: rebuilds a plan from stored moves and the cluster as it is now, so that sizes are
  * current and the map of the cluster need not be stored.
  */
 public final class StoredPlan {
@@ -109,7 +109,8 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the plan of a run that has begun, whatever has become of its partitions}
+     * {@return the plan of a run that has begun, even if its partitions have changed since}
+     *
      * @param json from {@link #forJournal}
      * @param moves its moves
      * @param topicIds the ids of their topics

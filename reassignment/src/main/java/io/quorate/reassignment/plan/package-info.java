@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Plans reassignments: {@link io.quorate.reassignment.plan.ReassignmentGoal} says what to reach, {@link
- * io.quorate.reassignment.plan.ReassignmentPlan} which replicas move for it. Nothing here changes a cluster.
+ * Plans reassignments: {@link io.quorate.reassignment.plan.ReassignmentGoal} describes the goal, and
+ * {@link io.quorate.reassignment.plan.ReassignmentPlan} lists the moves that reach it. Nothing here changes a cluster.
  */
 @CheckReturnValue
 @NullMarked

@@ -20,8 +20,8 @@ public enum MoveState {
     /** Its topic was deleted and recreated. */
     SKIPPED_RECREATED(true),
     /**
-     * The move needs brokers that are offline: those with the only replicas, or those that it would return to. Start them, and run the same
-     * plan again.
+     * The move needs brokers that are offline. Either they hold the only replicas, or a rollback would return replicas to them. Start those
+     * brokers, and run the same plan again.
      */
     IMPOSSIBLE(true),
     /** Kafka rejected the move with a permanent error. */

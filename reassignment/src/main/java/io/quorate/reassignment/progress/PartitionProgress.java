@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param partition the partition
  * @param adding the brokers that it is being copied to
  * @param bytes how much was copied: the sizes of the new replicas, each at most the size of the leader
- * @param bytesTotal the size of the leader, for each new replica
+ * @param bytesTotal the size of the leader's replica times the number of new replicas
  * @param sinceGrowth the time since the new replicas last reduced their lag
  */
 public record PartitionProgress(

@@ -73,7 +73,7 @@ public sealed interface ReassignmentEvent {
      *
      * @param partition the partition
      * @param state the final state
-     * @param detail the reason, if it is not done; that it was rolled back, if the run is being cancelled; else empty
+     * @param detail the reason why the move is not done or, during a cancellation, a note that the move was rolled back; otherwise empty
      */
     record MoveSettled(TopicPartition partition, MoveState state, String detail) implements ReassignmentEvent {
         @Override
@@ -86,10 +86,10 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * Something keeps moves from being started, the run makes no progress, or a copy falls behind. Sent when the reasons change, and every
-     * minute for such a copy.
+     * Something keeps moves from being started, the run makes no progress, or a copy falls behind its producers. The event is sent when the
+     * reasons change, and every minute while a copy falls behind.
      *
-     * @param reasons a sentence for each; empty when the run is no longer held up
+     * @param reasons a sentence for each reason; empty when the run is no longer held up
      */
     record Holding(List<String> reasons) implements ReassignmentEvent {
         /** Copies the list. */
@@ -104,8 +104,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A broker that was to receive replicas is offline, or their log dir has failed; its moves were cancelled. They are redirected where
-     * the plan allows it, else they wait for the broker.
+     * A broker that was to receive replicas is offline, or their log dir has failed. The moves to that broker were cancelled. They are
+     * redirected to other brokers if the plan allows it; otherwise they wait for the broker.
      *
      * @param broker its node id
      * @param cancelled the partitions that were being copied to it
@@ -161,7 +161,7 @@ public sealed interface ReassignmentEvent {
      * instead of cancelling).
      *
      * @param partition the partition
-     * @param mine {@code true} if it is a partition of this plan, which is then cancelled and begun again
+     * @param mine {@code true} if the partition belongs to this plan. The run then cancels the reassignment and starts it again
      */
     record WedgeFound(TopicPartition partition, boolean mine) implements ReassignmentEvent {
         @Override
@@ -173,7 +173,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * Something happened to the throttle: another client changed it, a broker could not be reached, or a list became too long.
+     * Something happened to the throttle: another client changed it, a broker could not be reached, or a list of throttled replicas became
+     * too long.
      *
      * @param event what happened
      */

@@ -7,21 +7,21 @@ import java.util.Locale;
 public enum ReassignmentPhase {
     /** The run reads the cluster and records the planned changes in the journal. */
     PREPARING,
-    /** It copies replicas. */
+    /** The run copies replicas. */
     MOVING,
-    /** It copies partitions that have one replica only: few at a time, and from healthy brokers. */
+    /** The run copies partitions that have only one replica. It copies few at a time, and only from healthy brokers. */
     MOVING_SINGLE_REPLICAS,
-    /** It elects preferred leaders where the plan changed them. */
+    /** The run elects preferred leaders where the plan changed them. */
     ELECTING_LEADERS,
-    /** It moves replicas between the log dirs of their brokers. */
+    /** The run moves replicas between the log dirs of their brokers. */
     MOVING_LOG_DIRS,
-    /** It verifies the goal on the cluster. */
+    /** The run verifies the goal on the cluster. */
     CHECKING,
-    /** It rolls back its moves. */
+    /** The run rolls back its moves. */
     GOING_BACK,
-    /** It removes its throttle and its cordon. */
+    /** The run removes its throttle and its cordon. */
     CLEANING_UP,
-    /** It has ended. */
+    /** The run has ended. */
     ENDED;
 
     /** {@return the phase as it is printed, for example {@code rolling back}} */

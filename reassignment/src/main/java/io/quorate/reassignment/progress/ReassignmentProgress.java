@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A snapshot of a run's progress. While it moves replicas between log dirs, the figures are of those moves alone, and {@code brokers} is
+ * A snapshot of a run's progress. While the run moves replicas between log dirs, the figures cover only those moves, and {@code brokers} is
  * empty.
  *
  * @param at the timestamp
  * @param phase the current phase
  * @param moves the number of moves in each state; states without a move are left out
- * @param copied the bytes
+ * @param copied the copied bytes and the copy rate
  * @param eta the remaining time of the slowest broker at the current rate; empty while no rate is known, or a copy falls behind its
  *     producers
  * @param brokers the brokers that receive or send, by node id
@@ -37,7 +37,7 @@ public record ReassignmentProgress(
     /**
      * How much was copied.
      *
-     * @param bytes the bytes copied, capped at the total; a rollback adds what it copies back
+     * @param bytes the bytes copied, capped at the total; a rollback adds the bytes that it copies back
      * @param bytesTotal the total bytes to copy; grows while producers write
      * @param bytesPerSecond the smoothed copy rate
      */
@@ -67,11 +67,7 @@ public record ReassignmentProgress(
         return moves.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /**
-     * Returns how many moves are in a final state, successful or not.
-     *
-     * @return 0 or more
-     */
+    /** {@return how many moves are in a final state, successful or not} */
     public int settled() {
         return moves.entrySet().stream()
                 .filter(entry -> entry.getKey().isSettled())

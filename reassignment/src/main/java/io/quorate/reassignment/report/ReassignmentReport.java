@@ -6,8 +6,8 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A report for the reviewers of a plan, as text or HTML: what will move and why, and the load of each broker before and after. The report
- * of a run adds what was copied when, at which rate, and what is left to do.
+ * A report for the reviewers of a plan, as text or HTML. It shows the moves, their reasons, and the load of each broker before and after.
+ * The report of a run adds the copied bytes and the copy rate over time, and the remaining work.
  *
  * <p>Immutable. It reads no clock and no cluster: the same plan gives the same report.
  */

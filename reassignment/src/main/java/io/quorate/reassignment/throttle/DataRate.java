@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Bytes per second. A megabyte has 1,000,000 of them, a mebibyte 1,048,576.
+ * A rate in bytes per second. A megabyte is 1,000,000 bytes, and a mebibyte is 1,048,576 bytes.
  *
  * @param bytesPerSecond at least 1
  */
@@ -77,7 +77,7 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     /**
      * Returns the rate as text, such as {@code 50 MB/s}.
      *
-     * @return the rate in the largest decimal unit of which it has at least one, with up to two decimal places
+     * @return the rate in the largest decimal unit that gives a value of at least 1, with up to two decimal places
      */
     public String describe() {
         String[] names = {"B/s", "kB/s", "MB/s", "GB/s", "TB/s"};

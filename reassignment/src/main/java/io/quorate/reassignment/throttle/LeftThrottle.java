@@ -11,7 +11,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param resource the topic or the broker; the broker {@code ""} stands for the defaults of the cluster
  * @param key the config's key
  * @param value the value set on the resource itself
- * @param keep the part that a sweep keeps: the replicas that are being reassigned; empty if none
+ * @param keep the part that {@link ThrottleJanitor#sweep} keeps: the replicas that are being reassigned; empty if none
  */
 public record LeftThrottle(ConfigResource resource, String key, String value, Optional<String> keep) {
     /** {@return a one-sentence description} */

@@ -10,11 +10,7 @@ public sealed interface ThrottleEvent {
     /** {@return a one-sentence description} */
     String describe();
 
-    /**
-     * Returns whether the event needs an operator's attention.
-     *
-     * @return {@code true} for a warning
-     */
+    /** {@return whether the event is a warning that needs an operator's attention} */
     default boolean isWarning() {
         return false;
     }
@@ -64,7 +60,7 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * A config could not be read or changed. It is tried again at the next renewal at which its broker is online.
+     * A config could not be read or changed. The run retries the next time that it updates the throttle while the broker is online.
      *
      * @param resource the topic or the broker
      * @param cause Kafka's error

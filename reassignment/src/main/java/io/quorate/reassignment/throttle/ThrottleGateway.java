@@ -32,15 +32,15 @@ public interface ThrottleGateway {
     /** The bytes per second that a broker copies from one of its log dirs to another. */
     String LOG_DIR_RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
 
-    /** The longest text that a request can carry. Beyond it the thread of the admin client ends without an answer. */
+    /** The longest text that a request can carry. With a longer value, the thread of the admin client ends without an answer. */
     int LONGEST_VALUE = Short.MAX_VALUE;
 
     /**
-     * What was read.
+     * The result of reading throttle configs.
      *
      * @param found for each resource that was read, the values of the keys above that are set on the resource itself, without cluster
      *     defaults or static broker configs
-     * @param failed what could not be read, and why
+     * @param failed the resources that could not be read, and why
      */
     record Reading(Map<ConfigResource, Map<String, String>> found, Map<ConfigResource, KafkaException> failed) {
         /** Copies the maps. */
@@ -70,7 +70,8 @@ public interface ThrottleGateway {
      * Changes throttle configs.
      *
      * @param changes by resource and key
-     * @return what was refused or got no answer, and why; a broker that is down does not keep the others from being changed
+     * @return the resources whose change was refused or got no answer, and why; a broker that is down does not keep the others from being
+     *     changed
      * @throws IllegalArgumentException if a value is longer than {@link #LONGEST_VALUE} bytes; nothing was changed
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */

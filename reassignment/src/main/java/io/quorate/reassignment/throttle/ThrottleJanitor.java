@@ -99,10 +99,11 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Looks for throttles that no ongoing reassignment needs. Changes nothing. Brokers that are offline are not asked; they are
-     * gaps in the report, and so are topics that the principal may not describe.
+     * Looks for throttles that no ongoing reassignment needs. Changes nothing. Offline brokers are not queried. The report lists them in
+     * {@link ThrottleReport#gaps()}, along with topics that the principal may not describe.
      *
-     * @return the report; it lists no throttles if reassignments or claims could not be read, or nodes are claimed
+     * @return the report; it lists no throttles if reassignments or claims could not be read, or if a tool has claimed nodes for an
+     *     operation
      * @throws io.quorate.observe.ClusterObservationException if the cluster does not answer at all
      */
     public ThrottleReport observe() {
@@ -169,10 +170,10 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Removes throttles after reading them again. One that has changed or is now needed is left alone. If part of a replica list is needed,
-     * that part is kept.
+     * Removes throttles after reading them again. A throttle that has changed or is now needed is left alone. If part of a replica list is
+     * needed, that part is kept.
      *
-     * @param agreed what to remove, from a {@link #observe() report}
+     * @param agreed the throttles to remove, from a {@link #observe() report}
      * @return the throttles that were removed and those that were kept
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */

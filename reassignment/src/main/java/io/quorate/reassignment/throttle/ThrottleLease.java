@@ -24,15 +24,15 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Internal, public only for another package of Quorate: a replication throttle that is set for the length of a run. The original throttle
- * configs are written to a journal before the first change, and restored at the end: values that others had set come back, values that
- * nobody had set are deleted, entries that others add or remove meanwhile stay as they made them.
+ * configs are written to a journal before the first change, and restored at the end. Configs that had a value get that value back, and
+ * configs that were unset are deleted. Changes that other clients make to the entries of a replica list in the meantime are kept.
  *
- * <p>Only configs of the topics and brokers themselves are changed. A default for the whole cluster (broker {@code ""}) stays
- * as it is; it does not count while the lease holds a rate on a broker, and counts again afterwards.
+ * <p>Only configs of the topics and brokers themselves are changed. A default for the whole cluster (broker {@code ""}) stays as it is. The
+ * lease's rate on a broker overrides this default until the lease is released.
  *
- * <p>Entries are added to a list of replicas and taken from it by the controller, one by one, so that what others add in the same moment
- * stays. There are two exceptions: a list that becomes {@code *}, or stops being it, is written as a whole; and a list that nobody had set
- * before is deleted at the end. Entries that another client adds between the last read and that write are lost.
+ * <p>The controller adds and removes individual entries of a replica list, so entries that other clients add at the same time are kept.
+ * There are two exceptions: a list that changes to or from {@code *} is written as a whole; and a list that nobody had set before is
+ * deleted at the end. In these two cases, entries that another client adds between the lease's last read and its write are lost.
  *
  * <p>Thread-safe: calls wait for each other, and for the cluster.
  */
@@ -64,11 +64,11 @@ public final class ThrottleLease {
     }
 
     /**
-     * Prepares a lease. Changes nothing yet. If the journal records an earlier lease of the same plan that was not released, this one
-     * continues where that one ended, with its pre-images.
+     * Prepares a lease. Changes nothing yet. If the journal records an earlier lease of the same plan that was not released, the new lease
+     * continues the earlier lease, and takes over the original config values that it recorded.
      *
      * @param gateway the configs of the cluster
-     * @param journal where the pre-images are written
+     * @param journal the journal for the original config values
      * @param rate how much each broker may send and receive
      * @return a builder
      */
@@ -77,8 +77,8 @@ public final class ThrottleLease {
     }
 
     /**
-     * Restores what an earlier lease of the plan changed and did not restore, and does nothing if there is nothing. Call it for
-     * every {@link io.quorate.reassignment.journal.ReassignmentJournal#unfinished unfinished} plan.
+     * Restores any configs that an earlier lease of the plan changed and did not restore. Call it for every
+     * {@link io.quorate.reassignment.journal.ReassignmentJournal#unfinished unfinished} plan.
      *
      * @param gateway the configs of the cluster
      * @param journal the plan's journal
@@ -94,9 +94,9 @@ public final class ThrottleLease {
      * reapplies values that another client reverted. Call it before submitting moves, and at each poll.
      *
      * @param moves all moves that are in flight or about to be submitted
-     * @param onlineBrokers the brokers that are alive; the others are not asked, and are set when they are back
+     * @param onlineBrokers the brokers that are alive; other brokers are skipped, and get their rate when they are back
      * @return the throttle status; do not submit a move that it does not {@link ThrottleStatus#covers cover}
-     * @throws JournalException if the pre-image could not be written; its config was not changed
+     * @throws JournalException if an original value could not be written to the journal; that config was not changed
      * @throws JournalOwnershipException if another run owns the journal by now; nothing was changed
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */
@@ -112,10 +112,10 @@ public final class ThrottleLease {
      * Throttles moves between log dirs, as {@link #renew(Collection, Set)} does for copies between brokers. Each broker gets the lease's
      * rate as {@code replica.alter.log.dirs.io.max.bytes.per.second}.
      *
-     * @param brokers those that are going to move replicas between their log dirs
+     * @param brokers the brokers that are going to move replicas between their log dirs
      * @param onlineBrokers the brokers that are alive
-     * @return the throttle status; begin nothing on brokers that are missing
-     * @throws JournalException if the pre-image could not be written; its config was not changed
+     * @return the throttle status; start no move on a broker that it lists as missing
+     * @throws JournalException if an original value could not be written to the journal; that config was not changed
      */
     @CanIgnoreReturnValue
     public synchronized ThrottleStatus renewLogDirs(Collection<Integer> brokers, Set<Integer> onlineBrokers) {
@@ -234,8 +234,9 @@ public final class ThrottleLease {
     }
 
     /**
-     * Restores everything that the lease changed. What cannot be reached, such as a broker that is down, stays in the journal as pending
-     * cleanup: call this again when it is back, or {@link #restore} in another process. Kafka applies a restored rate at once.
+     * Restores everything that the lease changed. A config that cannot be restored, for example because its broker is down, stays in the
+     * journal as pending cleanup. When the broker is back, call this method again, or call {@link #restore} in another process. Kafka
+     * applies a restored rate at once.
      *
      * <p>After a release that is complete, {@link #renew} takes a new lease.
      *

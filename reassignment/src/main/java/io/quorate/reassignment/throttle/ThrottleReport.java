@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * The throttles of a cluster that are not needed any more.
  *
  * @param left the leftover configs, topics first
- * @param gaps what could not be read; no throttles are reported for it
+ * @param gaps the parts of the cluster that could not be read; no throttles are reported for them
  */
 public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
     private static final Comparator<LeftThrottle> ORDER = Comparator.comparing(

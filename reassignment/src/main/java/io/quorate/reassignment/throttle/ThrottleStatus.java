@@ -17,17 +17,13 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleEvent> events)
         implements OperationResult {
-    /** Copies both. */
+    /** Copies the collections. */
     public ThrottleStatus {
         missing = Map.copyOf(missing);
         events = List.copyOf(events);
     }
 
-    /**
-     * Returns whether all throttle configs have their expected values.
-     *
-     * @return {@code true} if nothing is missing
-     */
+    /** {@return whether all throttle configs have their expected values} */
     public boolean isComplete() {
         return missing.isEmpty();
     }

@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
  * Which throttles were removed, and which were not.
  *
  * @param removed the throttles that are gone
- * @param kept those that are not, and why
+ * @param kept the throttles that remain, each with the reason
  */
 public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String> kept) implements OperationResult {
-    /** Copies both. */
+    /** Copies the collections. */
     public ThrottleSweep {
         removed = List.copyOf(removed);
         kept = Map.copyOf(kept);

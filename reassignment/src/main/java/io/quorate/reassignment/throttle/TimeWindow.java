@@ -11,14 +11,16 @@ import java.util.Optional;
  * The hours of each day in which replicas may move. Outside them nothing is started, and running copies are slowed down: Kafka cannot
  * suspend a copy without discarding it.
  *
- * <p>The window is open whenever the zone's wall clock shows a time in it. So a night in which daylight saving time begins or ends
- * is an hour shorter or longer. Immutable.
+ * <p>The window is open whenever the zone's wall clock shows a time in it. A window that spans a change of daylight saving time is
+ * therefore an hour shorter or longer. Immutable.
  *
- * <p>Repairs, elections and durability steps wait too, and the stall timeout does not run. Running copies are slowed
- * down even if the run has no throttle, so a window needs the ACLs of a throttled move; once they have ended, the
- * throttle is removed until the window opens. It also limits an existing follower of a moving partition that falls out
- * of sync. After a crash, brokers keep the last rate until the run is resumed, and {@code resume()} keeps the window.
- * To continue or roll back outside the window, close the run, and start the same plan with the same journal and no window.
+ * <p>Repairs, leader elections and durability steps also wait for the window to open, and the wait does not count towards the stall
+ * timeout. Running copies are slowed down even if the run has no throttle, so a window needs the same ACLs as a throttled move. This
+ * throttle also limits an existing follower of a moving partition if the follower falls out of sync. Once the running copies have finished,
+ * the throttle is removed until the window opens.
+ *
+ * <p>After a crash, brokers keep the last rate until the run is resumed, and {@code resume()} keeps the window. To continue or roll back
+ * outside the window, close the run, and start the same plan with the same journal and no window.
  */
 public final class TimeWindow {
     private final LocalTime start;
@@ -51,10 +53,11 @@ public final class TimeWindow {
     }
 
     /**
-     * Sets the throttle of the copies that are still running when the window closes. If not set, the executor's lowest throttle, 1 MB/s
-     * by default. A run whose own throttle is lower keeps that.
+     * Sets the throttle of the copies that are still running when the window closes. If not set, the executor's lowest throttle, 1 MB/s by
+     * default. A run whose own throttle is lower keeps its own throttle.
      *
-     * @param rate how much each broker may send and receive; copies fall behind below their write rate times the replication factor
+     * @param rate how much each broker may send and receive. A copy falls behind if this rate is below its partition's write rate times the
+     *     replication factor
      * @return a window with the same hours and this rate
      */
     public TimeWindow throttleOutside(DataRate rate) {
@@ -76,7 +79,7 @@ public final class TimeWindow {
         return zone;
     }
 
-    /** {@return the throttle outside the window; empty for the executor's lowest} */
+    /** {@return the throttle outside the window; empty if the executor's lowest throttle applies} */
     public Optional<DataRate> rateOutside() {
         return rateOutside;
     }

@@ -120,7 +120,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies the total lag of the partitions that have a committed offset. There must be at least one.
+     * Verifies the total lag of the partitions that have a committed offset. At least one partition must have a committed offset.
      *
      * @param records the maximum sum of the differences between end offset and committed offset
      * @return this

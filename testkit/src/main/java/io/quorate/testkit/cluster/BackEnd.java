@@ -6,10 +6,10 @@ import java.util.Optional;
 
 /** How the nodes of a {@link TestCluster} are run. Back ends differ only in which operations they support. */
 public enum BackEnd {
-    /** Child processes of this JVM: any release, every fault, no Docker. */
+    /** Nodes run as child processes of this JVM. This back end supports every release and every fault, and needs no Docker. */
     PROCESSES,
     /**
-     * Containers of the official image on one network, run by Testcontainers, which must be on the class path
+     * Nodes run as containers of the official image on one network. They are started by Testcontainers, which must be on the class path
      * ({@code org.testcontainers:testcontainers}, 2.0 or later). Nodes can be stopped, killed, paused and restarted. Network, disk and
      * clock faults, security, and old or mixed releases require {@link #PROCESSES}. If the JVM is killed, Testcontainers' Ryuk removes the
      * containers, unless it is disabled.

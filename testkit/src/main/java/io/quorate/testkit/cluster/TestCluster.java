@@ -149,10 +149,10 @@ public interface TestCluster extends AutoCloseable {
      * Assigns ports and a directory to a node without starting it. {@link #start} formats its storage and starts it.
      * Requires {@link BackEnd#PROCESSES}.
      *
-     * <p>Use it to add several controllers to a ZooKeeper cluster, because they must know each other before the first
-     * one starts. They migrate the metadata (KIP-866) once all brokers are {@linkplain #configure configured} for the
-     * migration; starting the last such broker waits until they have done so. When no node is configured with
-     * ZooKeeper, the cluster is a KRaft cluster and can run Kafka 4.
+     * <p>Use this method to add several controllers to a ZooKeeper cluster, because the controllers must know each other's addresses before
+     * the first one starts. The controllers migrate the metadata (KIP-866) once all brokers are {@linkplain #configure configured} for the
+     * migration. The call that starts the last of these brokers blocks until the metadata has been migrated. When no node is configured
+     * with ZooKeeper, the cluster is a KRaft cluster and can run Kafka 4.
      *
      * @param spec the node
      * @return the stopped node

@@ -132,7 +132,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Adds a node. If you add any, the cluster has only those. By default, the layout determines the nodes.
+     * Adds a node. If you call this method, the cluster has only the nodes that you add. By default, the layout determines the nodes.
      *
      * @param node a node
      * @return this builder
@@ -180,7 +180,7 @@ public final class TestClusterBuilder {
     /**
      * Sets how quickly nodes detect a failed peer. Default: {@link Timeouts#FAST}.
      *
-     * @param newTimeouts short ones, or Kafka's own
+     * @param newTimeouts short timeouts, or Kafka's defaults
      * @return this builder
      */
     public TestClusterBuilder timeouts(Timeouts newTimeouts) {
@@ -303,14 +303,14 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Reuses an identically configured cluster that an earlier test left running, in this JVM, another module or a
-     * previous run. Each test finds it empty: no topics, groups, transactions, ACLs, quotas, users or dynamic configs
-     * (brokers before 4.1 keep group and client metrics configs). It serves one test at a time. A concurrent test, or
-     * one with another release or setting, gets another cluster.
+     * Reuses an identically configured cluster that an earlier test left running, in this JVM, another module or a previous run. Each test
+     * finds it empty: no topics, groups, transactions, ACLs, quotas, users or dynamic configs (brokers before 4.1 keep group and client
+     * metrics configs). The cluster serves one test at a time. A concurrent test, or one with another release or setting, gets another
+     * cluster.
      *
-     * <p>{@link TestCluster#close()} undoes open faults and leaves the nodes running. They exit ten minutes after the
-     * last use, or within seconds if the JVM that is using them is killed. {@code close()} stops a cluster that was
-     * modified (a node was added, stopped, configured or upgraded) or whose files are to be kept.
+     * <p>{@link TestCluster#close()} undoes open faults and leaves the nodes running. The nodes exit ten minutes after the last use, or
+     * within seconds if the JVM that is using them is killed. {@code close()} stops a cluster that was modified (a node was added, stopped,
+     * configured or upgraded) or whose files are to be kept.
      *
      * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster: KRaft processes without
      * {@link #links()}, {@link #directory} or {@link #clusterId}.

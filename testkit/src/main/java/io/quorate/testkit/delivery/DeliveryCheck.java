@@ -31,8 +31,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends numbered items through your application while it crashes, its sends fail and brokers fail, and reports which were lost, duplicated
- * or reordered. Specify how to submit an item and how to read the output:
+ * Sends numbered items through your application, and meanwhile crashes the application, makes its sends fail and makes brokers fail. The
+ * check reports which items were lost, duplicated or reordered. Specify how to submit an item and how to read the output:
  *
  * <pre>{@code
  * DeliveryCheck.on(cluster)
@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *         .assertOrderedByKey();
  * }</pre>
  *
- * <p>The application must forward every item to its output. Without {@link #application}, it must be running. Not thread-safe.
+ * <p>The application must forward every item to its output. Without {@link #application}, you must start the application before the check.
+ * Not thread-safe.
  */
 public final class DeliveryCheck {
     private final TestCluster cluster;
@@ -122,8 +123,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Submits items with any call, such as an HTTP request. It must throw unless the item was accepted, and is called by one thread for
-     * each key. For a call that returns a future, use {@link #inputAsync}.
+     * Submits items with any call, such as an HTTP request. The call must throw unless the item was accepted. Each key has its own thread
+     * that makes the calls. For a call that returns a future, use {@link #inputAsync}.
      *
      * @param input the call
      * @return this
@@ -140,12 +141,13 @@ public final class DeliveryCheck {
      * Submits items with a call that returns a future, such as {@code KafkaTemplate.send} or {@code Producer.send}. An item is accepted
      * when its future completes normally.
      *
-     * <p>Up to 32 items of a key are in flight, so that a producer can reorder them, if the future yields {@code RecordMetadata} or
-     * Spring's {@code SendResult}. With {@link #application}, any other input is probed with a burst before the first fault, and must
-     * preserve its order. Otherwise an item waits for the one before.
+     * <p>If the future yields {@code RecordMetadata} or Spring's {@code SendResult}, the check keeps up to 32 items of a key in flight, to
+     * reveal a producer that reorders them. For any other future, a check with {@link #application} sends a trial burst before the first
+     * fault, and keeps several items in flight only if the burst arrives in order. In all other cases, an item is submitted only after the
+     * previous item of its key has completed.
      *
-     * <p>If the input sends from a thread pool, overlapping calls count as reordered only if one overtakes another by more than 250 ms
-     * before the first fault, because during a fault any pool releases its sends in any order.
+     * <p>If the input sends from a thread pool, items with overlapping calls count as reordered only if one item overtakes another by more
+     * than 250 ms, and only before the first fault. The reason is that, during a fault, any thread pool can reorder its sends.
      *
      * @param input the call; made by one thread for each key
      * @return this
@@ -222,8 +224,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Reads the committed records that the application adds to a topic, as values of your own type. There may be several, as with
-     * {@link #outputTopic(String, Function)}.
+     * Reads the committed records that the application adds to a topic, as values of your own type. You can add several output topics, as
+     * with {@link #outputTopic(String, Function)}.
      *
      * @param <V> the type of the values
      * @param topic the topic that the application writes
@@ -272,9 +274,9 @@ public final class DeliveryCheck {
      * Lets the check run the application as a child process. The check starts it, sends it SIGKILL in the middle of its work, starts it
      * again, and terminates it afterwards, even on failure. The output must be outside that process.
      *
-     * <p>If it exits by itself after the first fault, it is restarted. After each exit, the members of the groups that have appeared since
-     * its first start are removed, so start other consumers before the check. Items that are accepted before or while it starts must also
-     * reach the output.
+     * <p>If the application exits by itself after the first fault, the check restarts it. After each exit, the check removes the members of
+     * every consumer group that has appeared since the application first started. Therefore, start any other consumers before the check.
+     * Items that are accepted before or while the application starts must also reach the output.
      *
      * @param process the application, not yet started
      * @return this
@@ -289,13 +291,13 @@ public final class DeliveryCheck {
 
     /**
      * States that two instances of the {@link #application} may run at once, so that {@link DeliveryFault#REDEPLOY_APPLICATION} starts the
-     * new one before it stops the old one. Give each its own ports, files and {@code transactional.id}, for example with
-     * <code>${quorate.instance}</code>. If one of them exits, or the new one joins no group, the application is only stopped and started,
-     * and the report says so.
+     * new one before it stops the old one. Give each instance its own ports, files and {@code transactional.id}, for example with
+     * <code>${quorate.instance}</code>. If either instance exits, or the new instance joins no group, the check falls back to stopping and
+     * starting the application, and the report says so.
      *
-     * <p>The check fails if the output stalls for {@link #timeout} because the rebalance does not end, or because the old instance no longer
-     * reads its partitions. The new one may stand by until the old one has stopped. Instances that share a {@code group.instance.id}
-     * replace each other without a rebalance, so the report lists moving partitions as not tested.
+     * <p>The check fails if the output stalls for {@link #timeout} because the rebalance does not end, or because the old instance no
+     * longer reads its partitions. The new instance may stay idle until the old instance has stopped. Instances that share a
+     * {@code group.instance.id} replace each other without a rebalance, so the report lists the handover of partitions as not tested.
      *
      * @return this
      */
@@ -305,9 +307,9 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Adds an outage of a dependency, such as the application's database. It lasts until the application gives up on an item, at most 20
-     * seconds, and then for {@link #faultDuration}. An application that stays stopped afterwards is restarted. The dependency is started
-     * again even if the check fails.
+     * Adds an outage of a dependency, such as the application's database. The check stops the dependency, and waits up to 20 seconds for
+     * the application to give up on an item. The outage then continues for {@link #faultDuration}. If the application does not resume its
+     * work afterwards, the check restarts it. The dependency is started again even if the check fails.
      *
      * @param name its name in the report
      * @param stopHook makes it unavailable
@@ -327,9 +329,10 @@ public final class DeliveryCheck {
 
     /**
      * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}. Hooks
-     * leave executors, buffers and caches alive, so the run is not conclusive: prefer {@link #application}. If the input reports offsets,
-     * as {@link #inputTopic} does, the report says whether commits ran ahead of the output, which is a bug unless the items are stored, as
-     * in an outbox.
+     * leave executors, buffers and caches alive, so the run does not pass {@link DeliveryReport#assertConclusive}. Prefer
+     * {@link #application}. If the input reports offsets, as {@link #inputTopic} does, the report says whether the application committed
+     * offsets before their items reached the output. Such a commit is a bug, unless the application has stored the items, for example in an
+     * outbox.
      *
      * @param stopHook stops the application, or at least its consumers
      * @param startHook starts it again
@@ -343,11 +346,11 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Selects the built-in faults; the check fails if one of them cannot be injected. If not set, all but {@link
-     * DeliveryFault#ABORTED_TRANSACTIONS} run, and those that do not apply are skipped and listed in the report. Without {@link
-     * #application}, see {@link DeliveryFault#FAILED_SENDS}.
+     * Selects the built-in faults; the check fails if one of them cannot be injected. If not set, all but
+     * {@link DeliveryFault#ABORTED_TRANSACTIONS} run, and those that do not apply are skipped and listed in the report. Without
+     * {@link #application}, {@link DeliveryFault#FAILED_SENDS} runs only under the conditions that it documents.
      *
-     * @param faults the faults; none, to run only those of {@link #fault} and {@link #dependency}
+     * @param faults the faults; pass none to run only the faults of {@link #fault} and {@link #dependency}
      * @return this
      */
     public DeliveryCheck faults(DeliveryFault... faults) {
@@ -402,8 +405,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets the highest rate of the input, over all keys, apart from short bursts. The application must be faster. The rate drops while it
-     * catches up. If not set, 40.
+     * Sets the highest rate of the input, over all keys, apart from short bursts. The application must be able to process items faster than
+     * this rate. The check lowers the rate while the application catches up. If not set, 40.
      *
      * @param rate 1 to 1,000
      * @return this
@@ -414,8 +417,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long a broker is frozen, topics are below min ISR or reject records, hooks keep the application or a dependency stopped,
-     * and your own faults last. If not set, 4 seconds.
+     * Sets how long a fault lasts. The duration applies to a frozen broker, to topics that are below min ISR or reject records, to an
+     * application or dependency that a hook has stopped, and to your own faults. If not set, 4 seconds.
      *
      * @param duration a positive duration
      * @return this
@@ -426,13 +429,13 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long the application may take to deliver again after a fault or a rebalance, and how long the check waits for missing
-     * items after the last input. Raise it above the longest delay of the application's retries. If not set, 90 seconds, and without
-     * {@link #application}, 30 for the first items.
+     * Sets how long the application may take to deliver again after a fault or a rebalance, and how long the check waits for missing items
+     * after the last input. Raise it above the longest delay of the application's retries. If not set, 90 seconds. Without
+     * {@link #application}, the default wait for the first items is 30 seconds.
      *
-     * <p>An application that delivers nothing new for 8 seconds after failed sends or the outage of a dependency is restarted. After {@link
-     * DeliveryFault#BELOW_MIN_ISR}, a deployment, or an outage in a run without crashes, it first gets this time to retry, unless a
-     * consumer has left its group.
+     * <p>After failed sends or the outage of a dependency, the check restarts an application that delivers nothing new for 8 seconds. In
+     * three cases, the application instead gets the full timeout to retry, unless one of its consumers has left its group: after
+     * {@link DeliveryFault#BELOW_MIN_ISR}, after a redeployment, and after a dependency's outage in a run that has no crash faults.
      *
      * @param duration a positive duration
      * @return this
@@ -443,8 +446,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long the output must be unchanged at the end before it is verified. Raise it if a duplicate may come later than that.
-     * Missing items get {@link #timeout}. If not set, 10 seconds.
+     * Sets how long the output must be unchanged at the end before it is verified. Raise it if a duplicate may come later than that. For
+     * missing items, the check waits up to {@link #timeout}. If not set, 10 seconds.
      *
      * @param duration a positive duration
      * @return this

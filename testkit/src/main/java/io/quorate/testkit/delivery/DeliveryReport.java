@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of a {@link DeliveryCheck}. The {@code assert} methods throw an {@link AssertionError} that names the items, the fault, the
- * evidence and, if it rules out other causes, the likely cause. With {@link DeliveryCheck#application}, a failure also keeps the
- * application's log and the brokers' files, and names the log. If the cluster is closed or not the test's own, the log is kept in
- * {@code java.io.tmpdir}.
+ * The result of a {@link DeliveryCheck}. The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the
+ * evidence. The error also names the likely cause if the evidence rules out other causes. With {@link DeliveryCheck#application}, a failure
+ * also keeps the application's log and the brokers' files, and the error gives the path of the log. If the cluster is closed or the test
+ * does not own it, the log is kept in {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -112,8 +112,8 @@ public final class DeliveryReport {
     }
 
     /**
-     * {@return how many items may be missing from the output without being lost} Their input call failed or timed out, or they were
-     * sent before the application delivered its first item of their key.
+     * {@return how many items may be missing from the output without being lost} An item counts here if its input call failed or timed out,
+     * or if it was sent before the application had delivered any item with the same key.
      */
     public long unknown() {
         return unknown;
@@ -139,8 +139,10 @@ public final class DeliveryReport {
         return of(Anomaly.Kind.REORDERED);
     }
 
-    /** {@return the longest stall from the first fault on, less the time that {@code LOST_COMMIT} waits for groups to empty, that the
-     * check blocks producers, or that a process takes to end on SIGTERM} */
+    /**
+     * {@return the longest stall since the start of the first fault} The duration excludes the time in which {@code LOST_COMMIT} waits for
+     * groups to become empty, the check blocks producers, or a process shuts down after SIGTERM.
+     */
     public Stall longestStall() {
         return stalls.stream()
                 .skip(1)
@@ -154,9 +156,11 @@ public final class DeliveryReport {
     }
 
     /**
-     * Asserts that every accepted item is in the output, and no aborted one. With {@code application}, several brokers and {@code KILL_LEADER}, no
-     * topic that the application writes may have only one replica. If it was created during the run, and that is the cluster's
-     * default, the run is inconclusive instead.
+     * Asserts that every accepted item is in the output, and that no item of an aborted transaction is.
+     *
+     * <p>If the check ran with {@code application}, several brokers and {@code KILL_LEADER}, this assertion also fails if the application
+     * writes to a topic with only one replica. However, if that topic was created during the run and the cluster's default replication
+     * factor is 1, {@link #assertConclusive} fails instead.
      *
      * @return this
      */
@@ -217,9 +221,14 @@ public final class DeliveryReport {
     }
 
     /**
-     * Asserts that the run covered the scenarios that make a pass meaningful: the process was killed, a leader failed over, a send to each
-     * topic that the application writes failed, a commit was reverted unless transactions rule that out, and each dependency's outage
-     * delayed items.
+     * Asserts that the run covered the scenarios that make a pass meaningful:
+     *
+     * <ul>
+     *   <li>The application's process was killed, and a partition leader failed over.
+     *   <li>At least one send failed for each topic that the application writes.
+     *   <li>An offset commit was reverted, unless the application's transactions make a lost commit impossible.
+     *   <li>The outage of each dependency delayed items.
+     * </ul>
      *
      * @return this
      */
@@ -284,7 +293,10 @@ public final class DeliveryReport {
         return this;
     }
 
-    /** {@return the counts, what was not tested, what was exercised, and for each fault what was done, what went wrong and the longest stall} */
+    /**
+     * {@return the report as text} The text gives the item counts and the untested and tested scenarios. For each fault, it gives the
+     * action taken, the anomalies and the longest stall.
+     */
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.add("Delivery check with seed " + seed + ": " + this);

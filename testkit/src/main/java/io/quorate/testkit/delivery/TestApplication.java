@@ -31,28 +31,30 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application that a {@link DeliveryCheck} runs as a child process, so that it can kill it with SIGKILL. The process has
- * the test's JDK and working directory, and ends with the test's JVM. Configure it from one thread, before the check runs.
+ * An application that a {@link DeliveryCheck} runs as a child process, so that the check can kill it with SIGKILL. The process has the
+ * test's JDK and working directory, and ends with the test's JVM. Configure it from one thread, before the check runs.
  *
- * <p>It gets the address and the security settings of the test cluster:
+ * <p>The application gets the address and the security settings of the test cluster:
  *
  * <ul>
- *   <li>as the properties of Spring Boot (also those of each kind of client), Spring Cloud Stream, Quarkus and Micronaut
+ *   <li>as the properties of Spring Boot (including the properties for each kind of client), Spring Cloud Stream, Quarkus and Micronaut
  *   <li>as system properties with Kafka's names, such as {@code bootstrap.servers} and {@code kafka.bootstrap.servers}
  *   <li>as environment variables, such as {@code BOOTSTRAP_SERVERS} and {@code KAFKA_BOOTSTRAP_SERVERS}
  *   <li>in place of <code>${bootstrap.servers}</code>, or another such setting, in arguments, options, properties and variables
  * </ul>
  *
- * <p><b>Other addresses are not redirected</b>, so override them with the placeholder: a property that the application defines, one of a
- * single channel or client in Quarkus and Micronaut, and in a jar, one of a single binding or named binder of Spring Cloud Stream. A Java
- * agent stops a client of kafka-clients with another bootstrap address before it connects, and the check fails. An address that you pass
- * here as {@code host:port} is allowed, and named in the report. So is that of any {@link TestCluster} that is open in the test's JVM when
- * the process starts.
+ * <p><b>Other addresses are not redirected</b>, so set them to the placeholder yourself. This applies to properties that the application
+ * defines, and to the address of a single channel or client in Quarkus and Micronaut. For an application that runs from a jar, it also
+ * applies to the address of a single binding or named binder of Spring Cloud Stream.
  *
- * <p>The placeholder <code>${quorate.instance}</code> is 1, and 2 in a {@linkplain DeliveryCheck#allowSecondInstance second
- * instance} and its restarts.
+ * <p>If a kafka-clients client has a bootstrap address outside the test cluster, a Java agent stops the client before it connects, and the
+ * check fails. Two kinds of outside address are allowed, and are named in the report: an address that you pass to this class as
+ * {@code host:port}, and the address of any {@link TestCluster} that is open in the test's JVM when the process starts.
  *
- * <p>Spring Boot's connection pool waits one second instead of 30, so that calls fail while the database is down.
+ * <p>The placeholder <code>${quorate.instance}</code> is 1 in the first instance, and 2 in a
+ * {@linkplain DeliveryCheck#allowSecondInstance second instance} and its restarts.
+ *
+ * <p>Spring Boot's connection pool is set to wait one second for a connection instead of 30, so that calls fail while the database is down.
  */
 public final class TestApplication {
     /** Of plain clients, Quarkus and Micronaut. */
@@ -84,8 +86,8 @@ public final class TestApplication {
      * Describes an application on the test's class path, which includes test classes and resources. Modules are put on the
      * class path too.
      *
-     * <p>In Kotlin, {@code ShopApplication::class.java} also finds a top-level {@code main} in {@code ShopApplication.kt}. For one in
-     * another file, such as {@code Main.kt}, pass {@code Class.forName("shop.MainKt")}.
+     * <p>In Kotlin, {@code ShopApplication::class.java} also finds a top-level {@code main} in {@code ShopApplication.kt}. For a
+     * {@code main} in another file, such as {@code Main.kt}, pass {@code Class.forName("shop.MainKt")}.
      *
      * @param mainClass the class with the {@code main} method
      * @return the application, not yet started
@@ -130,7 +132,7 @@ public final class TestApplication {
     }
 
     /**
-     * Adds options of the JVM. Unless they say otherwise, it uses the serial collector and only the C1 compiler, which start
+     * Adds options of the JVM. Unless the options say otherwise, the JVM uses the serial collector and only the C1 compiler, which start
      * fastest.
      *
      * @param options the options, such as {@code -Xmx256m}
@@ -142,7 +144,8 @@ public final class TestApplication {
     }
 
     /**
-     * Sets a system property. One of Kafka's security settings replaces that of the cluster's super user under all its names:
+     * Sets a system property. If the property is a Kafka security setting, the value replaces the super user's value under every name by
+     * which the application receives that setting. For example, this call runs the application as another principal:
      * {@code cluster.principal("shop").forEach(application::systemProperty)}.
      *
      * @param name the name
@@ -157,8 +160,8 @@ public final class TestApplication {
     }
 
     /**
-     * Sets an environment variable. The test's own are inherited, except {@code KAFKA_*} and those with JVM options. An inherited variable
-     * with broker addresses, such as {@code AUDIT_KAFKA_SERVERS}, is redirected to the test cluster.
+     * Sets an environment variable. The process inherits the test's variables, except {@code KAFKA_*} and variables with JVM options. An
+     * inherited variable with broker addresses, such as {@code AUDIT_KAFKA_SERVERS}, is redirected to the test cluster.
      *
      * @param name the name
      * @param value the value

@@ -12,7 +12,7 @@ import java.util.List;
  *     -Dexec.mainClass=io.quorate.testkit.distribution.FetchKafka
  * }</pre>
  *
- * <p>That fetches the default release. For others, repeat it with {@code -Dexec.args="4.3.1 3.9.2"}.
+ * <p>This command fetches the default release. For other releases, repeat it with {@code -Dexec.args="4.3.1 3.9.2"}.
  */
 public final class FetchKafka {
     private FetchKafka() {}

@@ -11,8 +11,9 @@ public enum Peers {
      * The controllers and, if the node is a controller, the brokers that connect to it: heartbeats, metadata and votes. In ZooKeeper mode
      * this means ZooKeeper: sessions, metadata and controller election.
      *
-     * <p>A broker that is cut off from them keeps serving outdated metadata, in which it is online and still a leader. Assertions see that
-     * if their client is connected to it, so cut {@link #CLIENTS} too.
+     * <p>A broker that is cut off from the controllers keeps serving outdated metadata, in which it is online and still a leader. If the
+     * admin client of an assertion is connected to that broker, the assertion sees the outdated metadata. To prevent this, also cut the
+     * broker off from {@link #CLIENTS}.
      */
     CONTROLLERS(Traffic.CONTROLLER),
     /** Producers, consumers and admin clients. */

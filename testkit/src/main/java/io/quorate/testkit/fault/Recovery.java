@@ -22,10 +22,9 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Checks whether a cluster has recovered: all nodes run, all brokers are registered and unfenced, every partition has a
- * leader and a full ISR, and every voter and observer of the metadata quorum has caught up in the last few seconds. It
- * uses only the admin client, and needs Kafka 2.1. With ZooKeeper, a broker that hung for longer than its session may
- * briefly answer as if nothing had happened.
+ * Checks whether a cluster has recovered: all nodes run, all brokers are registered and unfenced, every partition has a leader and a full
+ * ISR, and every voter and observer of the metadata quorum has caught up in the last few seconds. It uses only the admin client, and needs
+ * Kafka 2.1. With ZooKeeper, a broker that hung for longer than its session timeout may briefly answer as if nothing had happened.
  *
  * <p>Thread-safe.
  */

@@ -27,11 +27,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p><b>Scope.</b> On a class, all tests of the class and of its nested classes share the cluster; injected topics and groups
- * have unique names in each test. On a method, the test gets its own cluster, even if the class has the same settings. The
- * nearest annotation applies. As a meta-annotation it holds a team's defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2")
- * @interface TeamKafkaTest {}}. It does not make a method a test; {@code @Test}, {@code @ParameterizedTest} or {@link
- * KafkaVersions} does.
+ * <p><b>Scope.</b> On a class, all tests of the class and of its nested classes share the cluster; injected topics and groups have unique
+ * names in each test. On a method, the test gets its own cluster, even if the class has the same settings. The nearest annotation applies.
+ * As a meta-annotation it holds a team's defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface TeamKafkaTest {}}. This
+ * annotation does not make a method a test, so the method also needs {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions}.
  *
  * <p><b>Lifecycle.</b> The cluster starts when the first test needs it, and stops after the last test of the class, or after the
  * annotated method. If a test fails, the logs and data of the nodes are kept, and the failure names their directory. Test
@@ -52,8 +51,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *       built-in serializers, closed after the test. A producer is idempotent with {@code acks=all}; a consumer has a new group
  *       and starts at the earliest offset. {@link ClientProperties} overrides their settings
  *   <li>a {@code String} with {@link KafkaTopic}: the name of a new topic
- *   <li>{@link io.quorate.testkit.load.Workload}: an idempotent producer, a transactional producer and a group of two consumers,
- *       running on a new topic and stopped after the test; or a {@link io.quorate.testkit.load.WorkloadBuilder} for this cluster
+ *   <li>{@link io.quorate.testkit.load.Workload}: an idempotent producer, a transactional producer and a group of two consumers, running on
+ *       a new topic and stopped after the test
+ *   <li>a {@link io.quorate.testkit.load.WorkloadBuilder} for this cluster
  *   <li>{@link io.quorate.testkit.fault.Faults}, undone after the test
  * </ul>
  *

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <p>Other cluster settings come from the nearest {@link KafkaTest}, or from its defaults. If either annotation is on a class, the tests of
- * that class share one cluster per release until the last test ends. If {@code KafkaTest} is on the method, or is absent and this
- * annotation is on the method, each invocation gets its own cluster. A method or nested class cannot declare releases if its enclosing
- * class already does. It can be used as a meta-annotation to define a team's standard releases.
+ * that class share one cluster per release until the last test ends. Each invocation gets its own cluster if {@code KafkaTest} is on the
+ * method, or if this annotation is on the method and there is no {@code KafkaTest}. A method or nested class cannot declare releases if its
+ * enclosing class already does. This annotation can be used as a meta-annotation to define a team's standard releases.
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

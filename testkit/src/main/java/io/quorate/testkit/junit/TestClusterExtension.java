@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * are kept and their location is logged; otherwise they are deleted. Classes that run in parallel each have their own cluster.
  *
  * <p>In a Spring test, the application context is closed with the cluster, so that the next class does not reuse a context whose brokers
- * are gone. {@link KafkaTest} lets classes share both.
+ * are gone. {@link KafkaTest} lets classes share both the context and the cluster.
  */
 public final class TestClusterExtension implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final Logger LOGGER = LoggerFactory.getLogger(TestClusterExtension.class);

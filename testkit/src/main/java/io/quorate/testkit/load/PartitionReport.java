@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param faults the anomaly counts
  * @param anomalies the first twenty records of each kind of fault; {@code faults} counts them all
  * @param longestTimeWithoutAck the longest gap between acknowledgements to any producer while the load was running, including the gaps
- *     before the first and after the last
+ *     before the first and after the last acknowledgement
  * @param longestTimeWithoutDelivery the longest time in which the group received no record from this partition, measured the same way
  * @param notReadToEnd why the group did not read this partition to its end; empty if it did
  */

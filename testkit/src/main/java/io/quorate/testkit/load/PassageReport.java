@@ -8,8 +8,9 @@ import java.util.List;
  *
  * @param acknowledged the number of workload records acknowledged in the input topic
  * @param read the number of records read from the output topic
- * @param foreign how many of those are valid records of another workload
- * @param unverified the number of acknowledged records that were not found, where the application or the reader may not have finished
+ * @param foreign how many of the records read are valid records of another workload
+ * @param unverified the number of acknowledged records that were not found but are not known to be lost, because the application or the
+ *     reader may not have finished
  * @param faults the anomaly counts. An acknowledged record is lost if it is missing from the output although the application committed its
  *     offset. A record is reordered if it follows a later one with the same producer, input partition and output partition
  * @param anomalies the first anomalies of each kind

@@ -7,17 +7,17 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The results of one phase of a workload, which lasts from one mark to the next.
+ * The results of one phase of a workload, which lasts from one call of {@link Workload#mark(String)} to the next.
  *
  * <p>A gap between acknowledgements that crosses a mark is clipped to this phase. {@link WorkloadReport#longestTimeWithoutAck()} measures
  * the full gaps.
  *
  * @param name the name given to {@link Workload#mark(String)}, or {@code "start"} for the time before the first mark
- * @param beganAfter how long after the start of the load it began
+ * @param beganAfter how long after the start of the load the phase began
  * @param length how long it lasted
- * @param acknowledged records acknowledged in it
- * @param longestTimeWithoutAckByPartition the longest time without an acknowledgement within it, for each partition
- * @param longestTimeWithoutDeliveryByPartition the longest time within it in which the group received no record, for each partition
+ * @param acknowledged records acknowledged in the phase
+ * @param longestTimeWithoutAckByPartition the longest time without an acknowledgement within the phase, for each partition
+ * @param longestTimeWithoutDeliveryByPartition the longest time within the phase in which the group received no record, for each partition
  */
 public record PhaseReport(
         String name,

@@ -39,8 +39,8 @@ public final class ProducerSpec {
     }
 
     /**
-     * Returns a transactional producer: a transaction every 100 records or every second, whichever comes first, and every
-     * tenth aborted on purpose.
+     * Returns a transactional producer. It ends a transaction after 100 records or one second, whichever comes first, and deliberately
+     * aborts every tenth transaction.
      *
      * @param transactionalId the {@code transactional.id}, which no other producer of the cluster may use; also the producer's name in the
      *     report
@@ -57,7 +57,7 @@ public final class ProducerSpec {
      * @param settings the producer configs; others keep Kafka's defaults, except {@code max.block.ms} (5 seconds) and
      *     {@code transaction.timeout.ms} (20 seconds), so that a workload can be stopped while its cluster is down
      * @return the producer
-     * @throws IllegalArgumentException if the settings include {@code acks=0}, under which nothing is ever acknowledged, or a serializer
+     * @throws IllegalArgumentException if the settings include a serializer or {@code acks=0}, under which nothing is ever acknowledged
      */
     public static ProducerSpec of(String name, Map<String, ?> settings) {
         return new ProducerSpec(name, Map.copyOf(settings), TransactionShape.DEFAULT);
@@ -100,29 +100,17 @@ public final class ProducerSpec {
         return new ProducerSpec(name, settings, new TransactionShape(shape.records(), shape.atMost(), transactions));
     }
 
-    /**
-     * Returns the name.
-     *
-     * @return the producer's name in the report
-     */
+    /** {@return the producer's name in the report} */
     public String name() {
         return name;
     }
 
-    /**
-     * Returns the settings.
-     *
-     * @return the settings given; unmodifiable
-     */
+    /** {@return the settings that were given, as an unmodifiable map} */
     public Map<String, Object> settings() {
         return settings;
     }
 
-    /**
-     * Returns whether this producer writes in transactions.
-     *
-     * @return true if it has a {@code transactional.id}
-     */
+    /** {@return whether this producer has a {@code transactional.id}, and therefore writes in transactions} */
     public boolean isTransactional() {
         return settings.containsKey(ProducerConfig.TRANSACTIONAL_ID_CONFIG);
     }

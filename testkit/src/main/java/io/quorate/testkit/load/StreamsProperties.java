@@ -28,7 +28,8 @@ public final class StreamsProperties {
      *
      * @param clientConfig the client connection configs: {@code bootstrap.servers} and any security settings
      * @param applicationId the {@code application.id}, which is also its group id
-     * @param brokers the number of brokers. Internal topics get that many replicas, up to 3, and tolerate the loss of one if replicated
+     * @param brokers the number of brokers. Internal topics get that many replicas, up to 3, and tolerate the loss of one replica if they
+     *     have several
      * @param stateDirectory the state directory, which must be unique to each instance
      * @return a new map, to which serdes and more can be added
      */

@@ -30,8 +30,8 @@ import org.apache.kafka.common.TopicPartition;
  * Producers and consumers that track every record to detect whether an acknowledged record was lost.
  *
  * <p>Several producers write numbered, checksummed records round-robin to all partitions of the topics, and a consumer group reads them.
- * {@link #stop(Duration)} compares the two and reports lost, duplicated, reordered and corrupt records. The workload survives any cluster
- * fault: a client that cannot continue is replaced, and the report lists this as a failure.
+ * {@link #stop(Duration)} compares the records read with the records written, and reports lost, duplicated, reordered and corrupt records.
+ * The workload survives any cluster fault: a client that cannot continue is replaced, and the report lists this as a failure.
  *
  * <p>The workload needs exclusive use of its topics and group. Records from other writers count as corrupt, or as foreign if they come from
  * another workload, and an offset reset counts as a commit regression. Records written before the start are ignored. Partitions added later
@@ -298,8 +298,8 @@ public final class Workload implements AutoCloseable {
 
     /**
      * Verifies that an application copied each record of this stopped workload, intact and exactly once, to any partition of another topic.
-     * It can be a Kafka Streams application with {@link StreamsProperties}, or any other that uses a consumer group, and must be running or
-     * have finished. It must preserve the bytes of each value; otherwise use {@code DeliveryCheck}.
+     * The application can be a Kafka Streams application with {@link StreamsProperties}, or any other that uses a consumer group, and must
+     * be running or have finished. It must preserve the bytes of each value; otherwise use {@code DeliveryCheck}.
      *
      * @param applicationId the application's group id, whose committed offsets indicate its progress
      * @param topic the output topic, which is read from the beginning with {@code read_committed}

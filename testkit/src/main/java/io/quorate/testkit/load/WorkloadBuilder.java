@@ -108,7 +108,7 @@ public final class WorkloadBuilder {
      * @param key the consumer config key
      * @param value its value
      * @return this builder. If not set, Kafka's defaults, except {@code isolation.level=read_committed}
-     * @throws IllegalArgumentException if the workload depends on its own value for this key
+     * @throws IllegalArgumentException if the workload must set this key itself
      */
     public WorkloadBuilder groupSetting(String key, Object value) {
         if (OURS.contains(key)) {
@@ -215,7 +215,7 @@ public final class WorkloadBuilder {
      *
      * @return the running workload
      * @throws IllegalStateException if there is no topic or no producer
-     * @throws WorkloadException if that does not happen within the start timeout; the workload is then shut down
+     * @throws WorkloadException if those records are not acknowledged and consumed within the start timeout; the workload is then shut down
      * @throws org.apache.kafka.common.config.ConfigException if the Kafka clients reject a setting
      */
     public Workload start() {

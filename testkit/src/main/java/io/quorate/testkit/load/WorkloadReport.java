@@ -58,11 +58,7 @@ public final class WorkloadReport {
         return incomplete.isEmpty();
     }
 
-    /**
-     * Returns why this report is not complete.
-     *
-     * @return one sentence for each reason; empty if it is complete
-     */
+    /** {@return one sentence for each reason why this report is incomplete; empty if it is complete} */
     public List<String> incompleteBecause() {
         return incomplete;
     }
@@ -252,11 +248,7 @@ public final class WorkloadReport {
         return new Timeline(this, history.service().activity());
     }
 
-    /**
-     * Returns the phases, the first of which is called {@code "start"}.
-     *
-     * @return the phases in chronological order
-     */
+    /** {@return the phases in chronological order; the first is called {@code "start"}} */
     public List<PhaseReport> phases() {
         return phases;
     }
@@ -277,9 +269,9 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns how long the load ran, from the first records acknowledged and read in every partition to the call of stop.
+     * Returns how long the load ran.
      *
-     * @return the length of the run
+     * @return the time from the moment when every partition had a record acknowledged and read until {@code stop} was called
      */
     public Duration duration() {
         return duration;
@@ -292,8 +284,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the latency from a record's scheduled send time to its acknowledgement or, in a transaction, to that of the commit. Delays
-     * caused by an outage count in full.
+     * Returns the latency from a record's scheduled send time to its acknowledgement or, in a transaction, to the acknowledgement of the
+     * commit. Delays caused by an outage count in full.
      *
      * @return the percentiles
      */

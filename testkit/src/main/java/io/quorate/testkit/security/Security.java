@@ -91,47 +91,27 @@ public final class Security {
         return new Security(authentication, tls, true);
     }
 
-    /**
-     * Returns whether clients are authenticated.
-     *
-     * @return whether principals can be distinguished
-     */
+    /** {@return whether clients are authenticated, so that principals can be distinguished} */
     public boolean authenticatesClients() {
         return authentication != Authentication.NONE;
     }
 
-    /**
-     * Returns whether clients present a certificate.
-     *
-     * @return whether this is mutual TLS
-     */
+    /** {@return whether clients present a certificate (mutual TLS)} */
     public boolean usesClientCertificates() {
         return authentication == Authentication.CERTIFICATE;
     }
 
-    /**
-     * Returns whether connections are encrypted.
-     *
-     * @return whether TLS is used
-     */
+    /** {@return whether connections are encrypted with TLS} */
     public boolean usesTls() {
         return tls;
     }
 
-    /**
-     * Returns whether ACLs are enforced.
-     *
-     * @return whether the standard authorizer is used
-     */
+    /** {@return whether Kafka's standard authorizer enforces ACLs} */
     public boolean usesAuthorizer() {
         return authorizer;
     }
 
-    /**
-     * Returns the SASL mechanism.
-     *
-     * @return {@code sasl.mechanism}, or empty without SASL
-     */
+    /** {@return the {@code sasl.mechanism}, or empty without SASL} */
     public Optional<String> saslMechanism() {
         return switch (authentication) {
             case SCRAM -> Optional.of("SCRAM-SHA-256");
@@ -140,11 +120,7 @@ public final class Security {
         };
     }
 
-    /**
-     * Returns the security protocol that clients use.
-     *
-     * @return {@code security.protocol}
-     */
+    /** {@return the {@code security.protocol} that clients use} */
     public String protocol() {
         return saslMechanism().isPresent() ? (tls ? "SASL_SSL" : "SASL_PLAINTEXT") : "SSL";
     }
