@@ -22,23 +22,28 @@ final class AccessComparison {
 
     static AccessReport compare(AccessPolicy policy, AccessState state, HostRanges ranges) {
         AccessComparison comparison = new AccessComparison(policy);
-        boolean owns = !policy.owned().names().isEmpty();
         comparison.with(
                 state.access().acls(),
-                owns || !policy.grants().isEmpty(),
+                !policy.grants().isEmpty(),
+                "set authorizer.class.name on the brokers and controllers",
                 acls -> comparison.drifts.addAll(
                         new AclComparison(policy, acls, state.withoutAcls(), ranges).drifts()));
         comparison.with(
                 state.access().quotas(),
-                owns || !policy.quotas().isEmpty(),
+                !policy.quotas().isEmpty(),
+                "use brokers that offer the quota API (Kafka 2.6 or later)",
                 quotas -> comparison.drifts.addAll(QuotaComparison.drifts(policy, quotas)));
-        comparison.with(state.access().scramUsers(), owns || !policy.users().isEmpty(), comparison::users);
+        comparison.with(
+                state.access().scramUsers(),
+                !policy.users().isEmpty(),
+                "use brokers that offer the SCRAM API (Kafka 2.7 or later, 3.5 with KRaft)",
+                comparison::users);
         return new AccessReport(state, comparison.drifts);
     }
 
     /** What nobody could see is no drift of single things: it is not known whether they differ. */
-    private <T> void with(Observed<T> seen, boolean isDeclared, Consumer<T> compare) {
-        if (!isDeclared) {
+    private <T> void with(Observed<T> seen, boolean isDeclared, String howToEnable, Consumer<T> compare) {
+        if (!isDeclared && policy.owned().names().isEmpty()) {
             return;
         }
         if (seen.isComplete()) {
@@ -46,23 +51,26 @@ final class AccessComparison {
             return;
         }
         for (Gap gap : seen.gaps()) {
+            // Owning names does not require a feature that the cluster lacks.
+            if (!isDeclared && gap.kind() == Gap.Kind.UNSUPPORTED && !gap.needsNewerClient()) {
+                continue;
+            }
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
                     gap.subject(),
                     Reasons.from("could not be read: " + gap.kind() + " (" + gap.cause() + ")", gap.cause()),
-                    remedy(gap),
+                    remedy(gap, howToEnable),
                     List.of()));
         }
     }
 
-    private static String remedy(Gap gap) {
+    private static String remedy(Gap gap, String howToEnable) {
         if (gap.needsNewerClient()) {
             return "use a newer kafka-clients";
         }
         return switch (gap.kind()) {
             case DENIED -> "use a principal with DESCRIBE and DESCRIBE_CONFIGS on the cluster";
-            case UNSUPPORTED ->
-                "enable it on the brokers (ACLs require authorizer.class.name)," + " or remove it from the policy";
+            case UNSUPPORTED -> howToEnable + ", or remove them from the policy";
             default -> "retry when the brokers respond";
         };
     }

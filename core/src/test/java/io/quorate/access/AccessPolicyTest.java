@@ -46,6 +46,46 @@ class AccessPolicyTest {
             .build();
 
     @Test
+    void owningNamesNeedsNoFeatureButFailsIfOneIsUnreadable() {
+        AccessPolicy owner = AccessPolicy.builder().owned(Ownership.of("shop*")).build();
+
+        assertThat(owner.validate(unread(new Gap("access", Gap.Kind.UNSUPPORTED, "off")))
+                        .violations())
+                .isEmpty();
+        for (Gap gap : List.of(
+                new Gap("access", Gap.Kind.DENIED, "no"),
+                new Gap("access", Gap.Kind.UNREACHABLE, "late"),
+                Gap.ofOldClient("access", "4.0", "3.9"))) {
+            assertThat(owner.validate(unread(gap)).violations())
+                    .extracting(AccessDrift::kind)
+                    .containsOnly(Kind.NOT_READABLE);
+        }
+    }
+
+    @Test
+    void aDeclaredFeatureThatTheClusterLacksFailsWithItsOwnRemedy() {
+        AccessState state = unread(new Gap("access", Gap.Kind.UNSUPPORTED, "off"));
+
+        Map.of(
+                        "authorizer.class.name",
+                        READS_ORDERS,
+                        "Kafka 2.6",
+                        AccessPolicy.builder().quota(quota("shop", 200)).build(),
+                        "Kafka 2.7",
+                        AccessPolicy.builder().user("shop").build())
+                .forEach((remedy, policy) -> assertThat(policy.validate(state).violations())
+                        .singleElement()
+                        .satisfies(drift -> assertThat(drift.remedy()).contains(remedy)));
+    }
+
+    private static AccessState unread(Gap gap) {
+        return new AccessState(
+                "here",
+                new AccessBackup(Observed.unavailable(gap), Observed.unavailable(gap), Observed.unavailable(gap)),
+                WithoutAcls.DENIED);
+    }
+
+    @Test
     void aGrantDoesNotChangeWithItsBuilder() {
         AccessGrant.Builder builder =
                 AccessGrant.toUser("shop").host("10.0.0.1").role(AccessRole.READ_TOPICS, "orders");

@@ -86,7 +86,7 @@ final class Passwords {
         try {
             holders = holders(users(), mechanism);
         } catch (KafkaException e) {
-            return WriteOutcome.refused("set " + subject, AdminErrors.reason(e));
+            return WriteOutcome.refused("set " + subject, unreadable(e));
         }
         Optional<Integer> before = Optional.ofNullable(holders.get(user));
         Optional<String> objection = before.isEmpty() || consent
@@ -120,7 +120,7 @@ final class Passwords {
         try {
             users = users();
         } catch (KafkaException e) {
-            return WriteOutcome.refused(what, AdminErrors.reason(e));
+            return WriteOutcome.refused(what, unreadable(e));
         }
         Set<String> holders = holders(users, mechanism).keySet();
         if (!holders.contains(user)) {
@@ -151,6 +151,13 @@ final class Passwords {
                 .map(other -> " (it can still log in with " + other.mechanism().mechanismName() + ")")
                 .collect(Collectors.joining());
         return confirm("Deleted " + subject + others, user, mechanism, Optional.empty());
+    }
+
+    private static String unreadable(KafkaException error) {
+        boolean unsupported = AdminErrors.classify(error) == AdminErrors.Kind.UNSUPPORTED;
+        return Reasons.concat(
+                unsupported ? "this needs the SCRAM API (Kafka 2.7 or later, 3.5 with KRaft): " : "",
+                AdminErrors.reason(error));
     }
 
     private OperationResult confirm(String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
