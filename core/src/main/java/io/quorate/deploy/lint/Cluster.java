@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The nodes of one cluster, and all that was read.
@@ -42,6 +43,22 @@ record Cluster(
     /** How many brokers there are, if these are all: then advice can be given that they can bear. */
     OptionalInt size() {
         return isWhole() ? OptionalInt.of(brokers().size()) : OptionalInt.empty();
+    }
+
+    /** The least number of brokers. Files of a dynamic quorum name no voters, but the same bootstrap servers. */
+    int knownBrokers() {
+        String key = "controller.quorum.bootstrap.servers";
+        Set<String> quorums = brokers.stream()
+                .flatMap(node -> node.value(key).stream())
+                .filter(servers -> !servers.contains("localhost"))
+                .collect(Collectors.toSet());
+        Stream<KafkaNode> peers = found.nodes.stream()
+                .filter(node -> node.value(key).filter(quorums::contains).isPresent() && node.isBroker());
+        return (int) Stream.concat(brokers.stream(), peers)
+                .map(node ->
+                        node.value("node.id").or(() -> node.value("broker.id")).orElse(node.name))
+                .distinct()
+                .count();
     }
 
     private static boolean areAll(List<KafkaNode> nodes, Manifests found) {

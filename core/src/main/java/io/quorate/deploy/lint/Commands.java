@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** What can be told from the command of a container. */
 final class Commands {
-    private static final Pattern CLUSTER_ID = Pattern.compile("(?:--cluster-id|-t)[ =]+\"?([^\\s\"]+)");
+    private static final Pattern CLUSTER_ID = Pattern.compile("(?:--cluster-id|-t)[ =]+[\"']?([^\\s\"';&]+)");
     private static final Pattern ORDINAL = Pattern.compile(
             "(KAFKA_NODE_ID|KAFKA_CFG_NODE_ID|node\\.id|KAFKA_BROKER_ID|KAFKA_CFG_BROKER_ID|broker\\.id)"
                     + "=\"?(?:\\$\\(\\()?\\s*\\$\\{HOSTNAME##\\*-\\}\\s*(?:\\+\\s*(\\d{1,6})\\s*\\)\\))?");

@@ -59,6 +59,7 @@ final class InternalTopicRules implements Rules {
 
     @Override
     public void check(Cluster cluster, Findings findings) {
+        int brokers = cluster.size().orElseGet(cluster::knownBrokers);
         for (KafkaNode node : cluster.brokers()) {
             if (node.leavesOut(AUTO_CREATE) || node.isTrue(AUTO_CREATE)) {
                 findings.warning(
@@ -69,12 +70,12 @@ final class InternalTopicRules implements Rules {
                                 + ": a misspelled name creates a new topic",
                         "Set " + AUTO_CREATE + "=false");
             }
-            cluster.size().ifPresent(brokers -> topics(node, brokers, findings));
+            topics(node, brokers, cluster.isWhole(), findings);
         }
     }
 
     /** What several topics have in common stands once: none of their properties is set, and one default is wrong for all. */
-    private static void topics(KafkaNode node, int brokers, Findings findings) {
+    private static void topics(KafkaNode node, int brokers, boolean isWhole, Findings findings) {
         Map<String, List<InternalTopic>> tooMany = new LinkedHashMap<>();
         Map<String, List<InternalTopic>> tooFew = new LinkedHashMap<>();
         for (InternalTopic topic : TOPICS) {
@@ -83,10 +84,11 @@ final class InternalTopicRules implements Rules {
                 continue;
             }
             OptionalInt minIsr = topic.minIsr(node);
-            if (replicas.getAsInt() > brokers) {
+            if (isWhole && replicas.getAsInt() > brokers) {
                 tooMany.computeIfAbsent(origin(node, topic.replicas()), any -> new ArrayList<>())
                         .add(topic);
-            } else if (minIsr.orElse(1) > replicas.getAsInt()
+            } else if (isWhole
+                    && minIsr.orElse(1) > replicas.getAsInt()
                     && !node.image
                             .kafka()
                             .filter(kafka -> !kafka.isBefore(3, 7))

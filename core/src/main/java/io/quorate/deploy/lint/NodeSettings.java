@@ -113,6 +113,6 @@ final class NodeSettings {
                 return Optional.of(variable);
             }
         }
-        return Commands.clusterId(words).map(id -> Setting.of("CLUSTER_ID", id, place));
+        return Commands.clusterId(words).map(id -> new Setting("CLUSTER_ID", Commands.literal(id), place));
     }
 }

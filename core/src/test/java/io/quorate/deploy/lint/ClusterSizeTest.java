@@ -3,13 +3,39 @@ package io.quorate.deploy.lint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An advice must be one that the cluster at hand can bear. */
 class ClusterSizeTest {
     private static final String OFFSETS = "      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1\n";
     private static final String TRANSACTIONS =
             "      KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1\n      KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1\n";
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "process.roles=broker\ncontroller.quorum.voters=9@c.example.com:9093\nnode.id=",
+                "process.roles=broker\ncontroller.quorum.bootstrap.servers=c.example.com:9093\nnode.id=",
+                "zookeeper.connect=z.example.com:2181\nbroker.id="
+            })
+    void propertiesFilesGiveALowerBoundOfBrokers(String start) {
+        assertThat(lintProperties(start, 1, 1, 2, 3)).contains("ERROR K13");
+        assertThat(lintProperties(start, 1, 1, 1, 1)).doesNotContain("K13");
+        assertThat(lintProperties(start, 1, 1)).doesNotContain("K13", "K14");
+        assertThat(lintProperties(start, 4, 1, 2, 3)).doesNotContain("K13", "K14");
+    }
+
+    private static String lintProperties(String start, int replicas, int... ids) {
+        return ManifestLint.lint(IntStream.range(0, ids.length)
+                        .mapToObj(index -> new ManifestFile(
+                                index + "/server.properties",
+                                start + ids[index] + "\nlog.dirs=/data\noffsets.topic.replication.factor=" + replicas))
+                        .toList())
+                .describe();
+    }
 
     @Test
     void oneBrokerIsToldOnceThatItIsAlone() {
