@@ -17,9 +17,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads and writes the files of {@code kafka-consumer-groups.sh --reset-offsets}, {@code --from-file} and {@code --export}. They have no
+ * Reads and writes the files of {@code kafka-consumer-groups.sh --reset-offsets}, {@code --from-file} and {@code --export}. The script writes no
  * header. A line is {@code topic,partition,offset} for one group, and {@code group,topic,partition,offset} for several. A file is limited
  * to 256 MiB, and a row to 1,048,576 characters. Semicolons or tabs, as spreadsheets save them, are also accepted as separators.
+ *
+ * <p>Empty columns are ignored, and a header may name the columns in any order. A title is skipped unless it could be a damaged row of
+ * data, so one that is a single word or contains a number needs a header below it.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
@@ -39,7 +42,8 @@ public final class OffsetsCsv {
      */
     public static ResetTarget.Offsets read(Path file, String groupId) throws IOException {
         Map<String, ResetTarget.Offsets> groups = parse(file, Optional.of(groupId));
-        ResetTarget.Offsets offsets = groups.get(groupId);
+        // An empty first column names no group.
+        ResetTarget.Offsets offsets = groups.get(groups.size() == 1 && groups.containsKey("") ? "" : groupId);
         if (offsets == null) {
             throw wrong(file, "it has no line for group " + groupId + ", only for " + groups.keySet());
         }
@@ -106,14 +110,24 @@ public final class OffsetsCsv {
         Map<String, Map<TopicPartition, Long>> groups = new TreeMap<>();
         List<String> problems = new ArrayList<>();
         try (CsvReader reader = CsvReader.open(file, false, why -> wrong(file, why))) {
-            reader.start(3);
-            int columns = 0;
+            var header = reader.start(3).stream()
+                    .filter(row -> OffsetColumns.ofHeader(row).isPresent())
+                    .findFirst();
+            int headerLine = header.map(CsvReader.Line::number).orElse(0);
+            Optional<OffsetColumns> layout = Optional.empty();
             for (var row = reader.next(); row != null && problems.size() < SHOWN; row = reader.next()) {
                 int line = row.number();
-                List<String> cells = row.strayQuote() ? List.of() : row.fields();
-                if (columns == 0) {
-                    columns = cells.size() != 4 && onlyGroup.isPresent() ? 3 : 4;
+                if (layout.isEmpty()) {
+                    layout = OffsetColumns.ofHeader(row);
+                    if (layout.isPresent() || OffsetColumns.isTitle(row, line < headerLine)) {
+                        continue;
+                    }
+                    layout = OffsetColumns.ofData(row);
                 }
+                List<String> cells = layout.isPresent() ? layout.get().cells(row) : List.of();
+                int columns = onlyGroup.isEmpty()
+                        ? 4
+                        : layout.map(found -> found.indexes().size()).orElse(3);
                 Optional<String> problem = cells.size() == columns
                         ? add(
                                 cells,
@@ -122,6 +136,9 @@ public final class OffsetsCsv {
                         : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset"
                                 + separator(String.join(",", row.fields())));
                 problem.ifPresent(text -> problems.add("line " + line + ": " + text));
+            }
+            if (header.isPresent() && groups.isEmpty() && problems.isEmpty()) {
+                problems.add("line " + headerLine + ": no offsets follow the header");
             }
         }
         if (!problems.isEmpty() || groups.isEmpty()) {
@@ -147,7 +164,6 @@ public final class OffsetsCsv {
         try {
             TopicPartition partition = new TopicPartition(cells.get(0), Integer.parseInt(cells.get(1)));
             long offset = Long.parseLong(cells.get(2));
-            // Old clients can commit with an empty group id.
             if (partition.topic().isEmpty() || partition.partition() < 0 || offset < 0) {
                 return Optional.of("expected a topic name, and a partition and offset of 0 or more");
             }
@@ -155,7 +171,8 @@ public final class OffsetsCsv {
                     ? Optional.empty()
                     : Optional.of(partition + " is listed twice");
         } catch (NumberFormatException e) {
-            return Optional.of("expected integers for partition and offset, and no header line");
+            return Optional.of(
+                    "expected integers for partition and offset, or one header of [group,]topic,partition,offset above all data");
         }
     }
 

@@ -54,6 +54,48 @@ class OffsetsCsvTest {
         assertThatThrownBy(() -> OffsetsCsv.read(many, "typo")).hasMessageContaining("no line for group typo");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "topic,partition,offset\norders,0,7",
+                "Topic;NEW-OFFSET;Partition;Group ID\norders;7;0;g",
+                "Offsets 2026,,\nExported,2026-01-02 09:30\ntopic,partition,offset\norders,0,7",
+                "Saved offsets\n\norders,0,7",
+                "orders,0,7,",
+                ",orders,0,7",
+                ",g,orders,,0,7,,",
+                ",orders,0,9\ng,orders,0,7"
+            })
+    void whatASpreadsheetAddsIsIgnored(String text, @TempDir Path directory) throws IOException {
+        assertThat(OffsetsCsv.read(Files.writeString(directory.resolve("a.csv"), text), "g"))
+                .isEqualTo(SEVEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "orders,,",
+                "orders,1",
+                "orders,1,",
+                "orders,l,x",
+                "orders 1 7",
+                "orders-1 7",
+                "orders 1:7",
+                "orders;1;7",
+                "\"orders,1,7\"",
+                "orders,,1,7",
+                "topic,partition,lag",
+                "orders,1,7\ntopic,offset,partition",
+                "orders 1 7\ntopic,partition,offset",
+                "orders,1,7\nMore offsets",
+                "orders,1,7,\norders,2,7,000"
+            })
+    void aRowThatCouldBeDataIsNeverSkipped(String start, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), start + "\norders,0,7");
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file, "g")).hasMessageContaining("a.csv: line ");
+    }
+
     @Test
     void blankLinesSpacesAndWindowsLineEndsDoNoHarm(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("a.csv"), "\r\n\"orders\", 0 ,7\r\n\r\n");
