@@ -4,6 +4,7 @@ package io.quorate.config;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.Partition;
 import io.quorate.error.ClusterReadException;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.InheritedConfigs;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 
 /** Reads configs, and what else a plan needs. */
 final class ConfigReads {
@@ -76,7 +78,7 @@ final class ConfigReads {
         ConfigResource resource = change.resource();
         boolean reachesTopics = Resources.isBrokers(resource)
                 && !InheritedChange.topicKeys(change.edits().keySet()).isEmpty();
-        ClusterState state = state(resource, reachesTopics);
+        ClusterState state = state(change, reachesTopics);
         if (Resources.isOfOneBroker(resource)) {
             requireRunning(resource, state);
         }
@@ -173,19 +175,34 @@ final class ConfigReads {
                         (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
     }
 
-    private ClusterState state(ConfigResource resource, boolean reachesTopics) {
+    private ClusterState state(ConfigUpdate change, boolean reachesTopics) {
+        ConfigResource resource = change.resource();
+        // Only the risks of min ISR depend on reassignments, and the controller logs a denied listing as an error.
+        boolean needsTargets = change.edits().containsKey(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+        Set<Section> sections = EnumSet.of(Section.TOPICS, Section.FEATURES);
+        if (needsTargets) {
+            sections.add(Section.REASSIGNMENTS);
+        }
         if (reachesTopics) {
-            ClusterObserver.Builder all = observer(
-                    EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.FEATURES, Section.REASSIGNMENTS));
+            sections.add(Section.TOPIC_CONFIGS);
+            ClusterObserver.Builder all = observer(sections);
             return (assumeVisible ? all.assumeAllTopicsVisible() : all).build().observe();
         }
         if (Resources.isTopic(resource)) {
-            return observer(EnumSet.of(Section.TOPICS, Section.FEATURES, Section.REASSIGNMENTS))
+            ClusterObserver.Builder one = observer(sections)
                     .withoutVisibilityCheck()
                     .topics(resource.name()::equals)
-                    .topicsByName(Set.of(resource.name()))
+                    .topicsByName(Set.of(resource.name()));
+            ClusterObserver withListings = one.build();
+            ClusterState state = one.sections(EnumSet.of(Section.TOPICS, Section.FEATURES))
+                    .withoutListing()
                     .build()
                     .observe();
+            // A reassignment has a replica out of sync. A listing shows whether another broker knows a new topic.
+            boolean isEnough = state.topic(resource.name())
+                    .map(topic -> !needsTargets || topic.partitions().stream().allMatch(Partition::isFullyInSync))
+                    .orElse(!state.topics().isComplete());
+            return isEnough ? state : withListings.observe();
         }
         return observer(Set.of()).build().observe();
     }

@@ -6,12 +6,15 @@ import static io.quorate.observe.Live.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.TopicBackup;
 import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Configs;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterObserver;
@@ -22,11 +25,13 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.TopicPolicy;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.ListPartitionReassignmentsOptions;
@@ -76,6 +81,34 @@ class DuringReassignmentIT {
     void stop() {
         team.close();
         cluster.close();
+    }
+
+    @Test
+    void aConfigPlanListsReassignmentsOnlyForTheMinIsrOfAMovingTopic() {
+        startMove("configured");
+        get(root.createTopics(List.of(new NewTopic("settled", Map.of(0, List.of(1)))))
+                .all());
+        until(() -> replicaCounts("settled"), List.of(1)::equals);
+        Set<String> calls = ConcurrentHashMap.newKeySet();
+        Admin recording = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    calls.add(method.getName());
+                    return method.invoke(root, arguments);
+                });
+        Configs configs = Quorate.using(recording).configs();
+
+        assertThat(configs.apply(configs.plan(
+                                ConfigUpdate.of(Configs.topic("configured")).set("retention.ms", "-1")))
+                        .isSuccess())
+                .isTrue();
+        assertThat(configs.plan(ConfigUpdate.of(Configs.topic("settled")).set("min.insync.replicas", "2"))
+                        .describe())
+                .contains("has 1 replica");
+        assertThat(calls).contains("describeTopics").doesNotContain("listTopics", "listPartitionReassignments");
+
+        assertThat(configs.plan(ConfigUpdate.of(Configs.topic("configured")).set("min.insync.replicas", "2"))
+                        .describe())
+                .contains("has 1 target replica");
     }
 
     @Test
