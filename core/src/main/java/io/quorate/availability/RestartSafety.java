@@ -7,6 +7,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.ZooKeeperMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.TreeSet;
  * Decides whether nodes can be stopped now. Operators, restart tools and every step of a rolling upgrade use this same check. A stop is
  * safe if every partition keeps a leader and its {@code min.insync.replicas}, more than a bare majority of controllers stays caught up, no
  * other node is down, no other tool has claimed a node, and all of this was actually observed. If a set of running nodes is safe to stop,
- * so is every subset.
+ * so is every subset. If the broker configs show that the cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is not checked.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
@@ -48,7 +49,7 @@ public final class RestartSafety {
     /**
      * Checks whether a set of nodes can be down at the same time, under {@link AvailabilityPolicy#DEFAULT}.
      *
-     * @param state the observed state; required sections: brokers, topics, topic configs, quorum
+     * @param state the observed state; required sections: brokers, topics, topic configs, quorum, and with ZooKeeper broker configs
      * @param nodes node ids of brokers and controllers
      * @return a safe verdict, or an unsafe one with all reasons
      * @throws IllegalArgumentException if {@code nodes} is empty
@@ -83,7 +84,7 @@ public final class RestartSafety {
         }
         Set<Integer> down = others(state, meant, reasons);
         down.addAll(meant);
-        if (policy.quorumRule() != QuorumRule.ABSENT) {
+        if (policy.quorumRule() != QuorumRule.ABSENT && !ZooKeeperMode.isCertain(state)) {
             quorum(state, nodes, meant, policy.quorumRule(), reasons);
         }
         new PartitionLosses(state, nodes, alreadyDown, down, policy).addTo(reasons);

@@ -56,7 +56,8 @@ final class PartitionRules {
                                 "Check whether a throttle is too low, or whether the tool that moved them has died.")),
                 AlertRule.warning(
                         "KafkaThrottleLeftBehind",
-                        in.series("kafka_health_findings", "finding=\"throttles-left-behind\"") + " > 0",
+                        in.series("kafka_health_findings", "finding=\"throttles-left-behind\"", "severity=\"warning\"")
+                                + " > 0",
                         "30m",
                         new Text(
                                 "A replication throttle is set, but no reassignment is in progress",

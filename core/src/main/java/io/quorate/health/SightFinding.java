@@ -113,17 +113,15 @@ public sealed interface SightFinding extends HealthFinding {
                             + " this principal may describe, use visibleTopicsOnly() in the HealthPolicy.";
                 case UNREACHABLE -> "UNREACHABLE: check the broker that did not respond.";
                 case NOT_ASKED ->
-                    "NOT_ASKED: observe that section, or exclude it with ignoring(...) in the HealthPolicy.";
-                case UNSUPPORTED, VANISHED, FAILED ->
-                    "Check again. If the error stays, read the broker's log, or exclude that section with"
-                            + " ignoring(...) in the HealthPolicy.";
+                    "NOT_ASKED: observe that section, or exclude it with ignoring(...) in the HealthPolicy (except brokers and topics).";
+                case UNSUPPORTED, VANISHED, FAILED -> "Check again. If the error stays, read the broker's log.";
             };
         }
     }
 
     /**
      * Some state is never available on this cluster: the Kafka release does not report it, kafka-clients is too old to request it, or the
-     * policy ignores it.
+     * policy ignores it. Denied topic configs are also reported here, while all replicas of the topic are in sync.
      *
      * @param gaps the unavailable state
      * @param severity a warning if the health status depends on any of it
@@ -162,9 +160,15 @@ public sealed interface SightFinding extends HealthFinding {
         @Override
         public String remedy() {
             boolean client = gaps.stream().anyMatch(Gap::needsNewerClient);
-            return "If this is expected, accept it with ignoring(...) in the HealthPolicy. To read what is"
-                    + " UNSUPPORTED, upgrade "
-                    + (client ? "the brokers, or kafka-clients where the finding says so" : "the brokers") + ".";
+            String action = severity == HealthSeverity.INFO
+                    ? "No action is needed."
+                    : "If the quorum or topic configs are expected to be unavailable, pass QUORUM or TOPIC_CONFIGS to"
+                            + " ignoring(...) in the HealthPolicy.";
+            return gaps.stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+                    ? action
+                    : action + " To read what is UNSUPPORTED, upgrade "
+                            + (client ? "the brokers, or kafka-clients where the finding says so" : "the brokers")
+                            + ".";
         }
     }
 }

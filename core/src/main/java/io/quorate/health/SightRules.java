@@ -3,7 +3,10 @@ package io.quorate.health;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.GapSubjects;
+import io.quorate.internal.ZooKeeperMode;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -11,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
-/** Judges what could not be seen: nothing that is hidden may count as well. */
+/** Judges what could not be read. A gap lowers the status while it could change the verdict, and is a note otherwise. */
 final class SightRules {
     /** A release that does not tell these hides whether the cluster works; the others can be done without. */
     private static final Set<HealthSection> DECISIVE =
@@ -39,8 +43,12 @@ final class SightRules {
         if (state.topics().value().isPresent()) {
             rules.addVisibility(state.topicVisibility());
         }
+        Set<Gap> noted = rules.addNotes(state);
         for (HealthSection section : HealthSection.values()) {
-            section.in(state).ifPresent(part -> part.gaps().forEach(gap -> rules.add(section, gap)));
+            section.in(state).stream()
+                    .flatMap(part -> part.gaps().stream())
+                    .filter(gap -> !noted.contains(gap))
+                    .forEach(gap -> rules.add(section, gap));
         }
         unread.forEach(gap -> rules.add(HealthSection.TOPIC_CONFIGS, gap));
         return rules.findings();
@@ -64,6 +72,40 @@ final class SightRules {
             }
         });
         return rules.findings();
+    }
+
+    /** Notes the gaps that cannot change the verdict now, and returns them. */
+    private Set<Gap> addNotes(ClusterState state) {
+        Set<Gap> noted = new HashSet<>();
+        if (ZooKeeperMode.isCertain(state)) {
+            noted.addAll(state.quorum().gaps());
+            invisible.add(new Gap(
+                    "quorum: ZooKeeper itself is not checked", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper"));
+        }
+        List<Gap> denied = state.topicConfigs().gaps().stream()
+                .filter(gap -> gap.kind() == Gap.Kind.DENIED)
+                .filter(gap -> GapSubjects.topicOf(gap)
+                        .flatMap(state::topic)
+                        .filter(SightRules::isInSync)
+                        .isPresent())
+                .toList();
+        if (!denied.isEmpty()) {
+            String uncapped =
+                    state.minIsr().isCapped() ? "" : ", or before Kafka 3.7 if it exceeds the replication factor";
+            invisible.add(new Gap(
+                    "min.insync.replicas: it matters once a replica is out of sync" + uncapped,
+                    Gap.Kind.DENIED,
+                    denied.get(0).cause()));
+            invisible.addAll(denied);
+            noted.addAll(denied);
+        }
+        return noted;
+    }
+
+    private static boolean isInSync(Topic topic) {
+        return topic.replicaGap().isEmpty()
+                && IntStream.range(0, topic.partitionCount())
+                        .allMatch(index -> topic.inSyncCount(index) >= topic.targetReplicationFactor(index));
     }
 
     private void keep(HealthFinding finding) {

@@ -146,7 +146,7 @@ groups:
       summary: "{{ $value }} partitions are still being moved"
       action: "Check whether a throttle is too low, or whether the tool that moved them has died."
   - alert: KafkaThrottleLeftBehind
-    expr: "kafka_health_findings{finding=\"throttles-left-behind\"} > 0"
+    expr: "kafka_health_findings{finding=\"throttles-left-behind\",severity=\"warning\"} > 0"
     for: "30m"
     labels:
       severity: warning

@@ -27,7 +27,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds long-running and hanging transactions. It changes nothing in the cluster; {@link TransactionChanges} does.
@@ -40,7 +42,10 @@ import org.apache.kafka.clients.admin.Admin;
  * </ol>
  *
  * <p>Needs Kafka 3.0, {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without the last, a transaction that no
- * coordinator lists is {@code UNKNOWN}, not hanging. Thread-safe. The caller owns {@code Admin} and closes it.
+ * coordinator lists is {@code UNKNOWN}, not hanging. Unless {@link Builder#openFor} is set, a missing ACL leaves no gap while record
+ * timestamps show that the open transactions are too young to be reported.
+ *
+ * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class OpenTransactions {
     /** The default age threshold: exceeds the default {@code transaction.max.timeout.ms} (15 min) plus the 10 s expiry check. */
@@ -117,14 +122,24 @@ public final class OpenTransactions {
         List<Topic> topics = cluster.topics().orElse(Map.of()).values().stream()
                 .filter(topic -> this.topics.test(topic.name()))
                 .toList();
+        Map<TopicPartition, Long> held = StablePoints.heldBack(calls, topics, gaps);
+        List<Gap> unread = new ArrayList<>();
         List<OpenTransaction> found = new ArrayList<>(new ProducerStates(calls)
                 .open(
-                        StablePoints.heldBack(calls, topics, gaps),
-                        gaps,
+                        held.keySet(),
+                        unread,
                         ongoing -> onlyOverdue && TransactionCalls.isWithinTimeout(ongoing, time.now())));
-        gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED); // a deleted topic has no open transactions
         Instant now = time.now();
         found.removeIf(open -> isYoung(open, now));
+        if (onlyOverdue && found.isEmpty() && unread.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
+            Set<TopicPartition> young =
+                    StablePoints.heldOnlySince(calls.leaders(topics), held, RecordTime.before(now, openFor), now);
+            Set<String> subjects = young.stream().map(ProducerStates::subject).collect(Collectors.toSet());
+            unread.removeIf(gap ->
+                    gap.kind() == Gap.Kind.DENIED && (young.size() == held.size() || subjects.contains(gap.subject())));
+        }
+        gaps.addAll(unread);
+        gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED); // a deleted topic has no open transactions
         if (!found.isEmpty()) {
             found = withGroups(found, gaps);
         }

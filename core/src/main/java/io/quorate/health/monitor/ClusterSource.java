@@ -52,6 +52,11 @@ interface ClusterSource extends AutoCloseable {
         return gap;
     }
 
+    /** After a failed call: whether the cause is the client's settings, such as its password, and not an outage. */
+    default boolean rejectsSettings() {
+        return false;
+    }
+
     /** Closes the client, so that the next call makes a new one, which looks up the addresses again. */
     void renew();
 

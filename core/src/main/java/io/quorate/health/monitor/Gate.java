@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A circuit breaker around the cluster: after a few looks that nobody answered, it is asked seldom, and then first with one
- * cheap question. A pause ends as soon as a bootstrap server responds.
+ * cheap question. A pause ends as soon as a bootstrap server responds, unless it has rejected the settings.
  */
 final class Gate {
     /** So many looks in a row without an answer. */

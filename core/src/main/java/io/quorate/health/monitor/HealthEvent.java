@@ -22,7 +22,7 @@ public sealed interface HealthEvent {
     String describe();
 
     /**
-     * Replicas left the ISR of a partition and were still out of it at the next poll.
+     * Replicas left the ISR of a partition and were still out of it at the next poll. Replicas that a reassignment removed do not count.
      *
      * @param at when the change was detected
      * @param partition the partition

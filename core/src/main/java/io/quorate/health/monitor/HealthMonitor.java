@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *   <li>It survives a full outage. After three polls without a response it backs off, retries with one cheap request, and creates
  *       a new client if the old one does not recover. While every bootstrap address refuses connections it has no client,
  *       so that Kafka logs nothing. Every poll tests those addresses, so the first one after the outage reads the cluster.
+ *       After a rejected login or certificate, it waits up to six intervals between attempts.
  *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot has the age of
  *       each section.
  * </ol>

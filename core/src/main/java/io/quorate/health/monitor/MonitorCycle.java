@@ -39,6 +39,7 @@ final class MonitorCycle {
     private final HealthCheck check;
     private final Gate gate;
     private final KeptSections sections;
+    private final ThrottleRefresh throttles;
     private final GroupWindows windows = new GroupWindows();
     private final StateDiffer states = new StateDiffer();
     private final GroupDiffer groups = new GroupDiffer();
@@ -49,6 +50,7 @@ final class MonitorCycle {
     private @Nullable Instant lostAt;
     private @Nullable ProbeReport probed;
     private Gap lastSilence = new Gap("cluster", Gap.Kind.NOT_ASKED, "not polled yet");
+    private boolean rejected;
     private long looks;
     private long unanswered;
     private long skipped;
@@ -61,6 +63,7 @@ final class MonitorCycle {
         this.check = HealthCheck.with(settings.policy());
         this.gate = new Gate(settings.interval(), settings.time());
         this.sections = new KeptSections(settings.ofConfigs(), settings.ofLogDirs());
+        this.throttles = new ThrottleRefresh(source, sections);
         this.transactions = new PartitionSurvey<>(
                 "transactions",
                 source::transactions,
@@ -80,7 +83,7 @@ final class MonitorCycle {
         Gate.Permission permission = gate.ask();
         ClusterState state;
         try {
-            if (permission == Gate.Permission.ONLY_IF_IT_RESPONDS && !source.responds()) {
+            if (permission == Gate.Permission.ONLY_IF_IT_RESPONDS && !endsPause()) {
                 skipped++;
                 return silence(at, since(begun));
             }
@@ -99,6 +102,13 @@ final class MonitorCycle {
             return unanswered(AdminErrors.gap("cluster", e), e, permission, at, begun);
         }
         return seen(state, at, begun);
+    }
+
+    /** A server that rejected the settings has responded all along, so its response ends a pause only after an outage. */
+    private boolean endsPause() {
+        boolean responds = source.responds();
+        rejected &= responds;
+        return responds && !rejected;
     }
 
     MonitorCounters counters(long listenerFailures) {
@@ -121,6 +131,9 @@ final class MonitorCycle {
             sections.keep(source.observe(ofBrokers, topic -> false), ofBrokers);
         }
         ClusterState state = sections.complete(read, now);
+        if (throttles.refresh(state)) {
+            state = sections.complete(read, now);
+        }
         Set<String> undecided = OwnTopics.withUnknownCap(source.ownTopics().orElse(Set.of()), state);
         if (undecided.isEmpty()) {
             return state;
@@ -193,6 +206,7 @@ final class MonitorCycle {
         unanswered++;
         gate.silent(e);
         lastSilence = source.explain(gap);
+        rejected = source.rejectsSettings();
         if (permission != Gate.Permission.EVERYTHING) {
             // The old client may hold on to addresses that are gone.
             source.renew();

@@ -41,6 +41,7 @@ final class TopicDiffer {
             base = base.toBuilder().leader(now.leader()).build();
         }
         Set<Integer> left = minus(base.isr(), now.isr());
+        left.retainAll(now.replicas()); // a replica that was moved away did not fall behind
         Set<Integer> came = minus(now.isr(), base.isr());
         if (left.isEmpty() && came.isEmpty() && now.leader() == base.leader()) {
             return;

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Gap;
+import java.util.Map;
+
+/** Tells a cluster that has no metadata quorum from one that does not report it. */
+public final class ZooKeeperMode {
+    private ZooKeeperMode() {}
+
+    /** False if no broker's configs were read, and during a migration, when KRaft controllers may already be in charge. */
+    public static boolean isCertain(ClusterState state) {
+        var brokers = state.brokerConfigs().orElse(Map.of()).values();
+        return state.quorum().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+                && !brokers.isEmpty()
+                && brokers.stream().allMatch(ZooKeeperMode::usesOnlyZooKeeper);
+    }
+
+    private static boolean usesOnlyZooKeeper(ConfigSet broker) {
+        return !broker.value("zookeeper.connect").orElse("").isBlank()
+                && broker.value("process.roles").orElse("").isBlank()
+                && !Boolean.parseBoolean(
+                        broker.value("zookeeper.metadata.migration.enable").orElse("false"));
+    }
+}
