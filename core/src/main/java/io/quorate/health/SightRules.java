@@ -93,7 +93,8 @@ final class SightRules {
             String uncapped =
                     state.minIsr().isCapped() ? "" : ", or before Kafka 3.7 if it exceeds the replication factor";
             invisible.add(new Gap(
-                    "min.insync.replicas: it matters once a replica is out of sync" + uncapped,
+                    "min.insync.replicas, which needs DESCRIBE_CONFIGS on the topic and matters once a replica is out of sync"
+                            + uncapped,
                     Gap.Kind.DENIED,
                     denied.get(0).cause()));
             invisible.addAll(denied);

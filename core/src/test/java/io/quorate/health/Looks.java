@@ -45,9 +45,6 @@ final class Looks implements AutoCloseable {
         // The disk of the machine that the test runs on is not its subject.
         HealthPolicy.Builder policy =
                 HealthPolicy.builder().expectedBrokers(Set.of(1, 2, 3)).usable(0, 0);
-        if (cluster.zooKeeper().isPresent()) {
-            policy.ignoring(HealthSection.QUORUM);
-        }
         check = HealthCheck.with(policy.build());
     }
 

@@ -41,8 +41,8 @@ class OlderReleasesIT {
     @ParameterizedTest
     @CsvSource({
         // release, not told, with the quorum excused, one of three nodes lost, commits restored
-        "2.1.1, DEGRADED, HEALTHY, DEGRADED, false",
-        "2.8.2, DEGRADED, HEALTHY, DEGRADED, true",
+        "2.1.1, HEALTHY, HEALTHY, DEGRADED, false",
+        "2.8.2, HEALTHY, HEALTHY, DEGRADED, true",
         "3.3.2, HEALTHY, HEALTHY, CRITICAL, true",
         "3.6.2, HEALTHY, HEALTHY, CRITICAL, true",
         "4.0.1, HEALTHY, HEALTHY, CRITICAL, true",

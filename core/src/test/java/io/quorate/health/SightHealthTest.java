@@ -4,15 +4,21 @@ package io.quorate.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.availability.RestartSafety;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What cannot be seen never counts as well. */
 class SightHealthTest {
@@ -220,5 +226,68 @@ class SightHealthTest {
         assertThat(check.check(later.topicVisibility(Clusters.hidden()).build(), before)
                         .finding(BrokerFinding.StaleRegistrations.class))
                 .isEmpty();
+    }
+
+    @Test
+    void aDeniedMinIsrMattersOnceAReplicaIsOutOfSync() {
+        assertThat(withoutConfigs(Gap.Kind.DENIED, 1, 2, 3).describe())
+                .startsWith("HEALTHY")
+                .contains("configs of topic orders", "DESCRIBE_CONFIGS")
+                .doesNotContain("ignoring");
+        assertThat(withoutConfigs(Gap.Kind.DENIED, 1, 2).status()).isEqualTo(HealthStatus.UNKNOWN);
+        assertThat(withoutConfigs(Gap.Kind.UNREACHABLE, 1, 2, 3).status()).isEqualTo(HealthStatus.UNKNOWN);
+    }
+
+    private static ClusterHealth withoutConfigs(Gap.Kind kind, Integer... isr) {
+        List<Gap> gaps = List.of(new Gap(Gap.topicConfigsSubject("orders"), kind, "error"));
+        ClusterHealth health = Seen.check(
+                Seen.with(Clusters.topic("orders", Clusters.partition(0, List.of(1, 2, 3), List.of(isr)))).toBuilder()
+                        .topicConfigs(Observed.of(Map.of(), gaps)));
+        // The reader of tiered storage repeats the gaps of topic configs.
+        return HealthCheck.with(HealthPolicy.defaults())
+                .extend(health, Observed.present(List.of()), Observed.of(List.of(), gaps));
+    }
+
+    @Test
+    void aZooKeeperClusterNeedsNoQuorum() {
+        ClusterState state = withoutQuorum(Gap.Kind.UNSUPPORTED, "process.roles", "");
+
+        assertThat(Seen.check(state).describe())
+                .startsWith("HEALTHY")
+                .contains("ZooKeeper itself is not checked")
+                .doesNotContain("ignoring");
+        assertThat(RestartSafety.check(state, Set.of(2)).describe()).isEqualTo("Safe.");
+
+        ClusterState behind = state.toBuilder()
+                .topics(Clusters.topics(
+                        Clusters.topic("orders", Clusters.partition(0, List.of(1, 2, 3), List.of(1, 2)))))
+                .build();
+        assertThat(Seen.check(behind).status()).isEqualTo(HealthStatus.DEGRADED);
+        assertThat(RestartSafety.check(behind, Set.of(2)).isSafe()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DENIED, process.roles, ''",
+        "UNREACHABLE, process.roles, ''",
+        "UNSUPPORTED, process.roles, broker",
+        "UNSUPPORTED, zookeeper.connect, ''",
+        "UNSUPPORTED, zookeeper.metadata.migration.enable, true"
+    })
+    void aQuorumThatMayExistRemainsAGap(Gap.Kind kind, String key, String value) {
+        ClusterState state = withoutQuorum(kind, key, value);
+
+        assertThat(Seen.check(state).status()).isNotEqualTo(HealthStatus.HEALTHY);
+        assertThat(RestartSafety.check(state, Set.of(2)).isSafe()).isFalse();
+    }
+
+    private static ClusterState withoutQuorum(Gap.Kind kind, String key, String value) {
+        Map<String, ConfigValue> file = new HashMap<>();
+        file.put("zookeeper.connect", new ConfigValue("localhost:2181", ConfigValue.Source.STATIC_BROKER));
+        file.put(key, new ConfigValue(value, ConfigValue.Source.STATIC_BROKER));
+        return Seen.healthy().toBuilder()
+                .quorum(Observed.unavailable(new Gap("quorum", kind, "error")))
+                .brokerConfigs(Observed.present(Map.of(1, new ConfigSet(file))))
+                .build();
     }
 }

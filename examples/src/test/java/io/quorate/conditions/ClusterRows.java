@@ -90,9 +90,10 @@ final class ClusterRows {
     private static Result health(ClusterHealth health) {
         boolean partial = health.findings().stream()
                 .filter(SightFinding.class::isInstance)
-                // On a service that cannot verify the topic list, the verdict says so without getting worse.
+                // An unverified topic list and a denied min ISR are noted without lowering the status.
                 .anyMatch(finding -> finding.severity() != HealthSeverity.INFO
-                        || finding.what().contains("topic list is unverified"));
+                        || finding.what().contains("topic list is unverified")
+                        || finding.what().contains("needs DESCRIBE_CONFIGS"));
         return new Result(partial ? Result.Status.PARTIAL : Result.Status.OK, health.describe(), f -> {
             var status = assertThat(health.status()).as(health.describe());
             if (f.oracle.partitions().stream().anyMatch(Oracle::isOffline)) {

@@ -26,7 +26,7 @@ final class ServiceColumns {
                         "zookeeper",
                         "Three real brokers of Kafka 2.6.3 with ZooKeeper. They have no quorum and no topic ids, and other topic defaults than the cutover's target.")
                 .notApplicable("unregister")
-                .partial("(?i)quorum", "observe", "health", "monitor")
+                .partial("(?i)quorum", "observe")
                 .partial("fenced brokers", "sweep-throttles")
                 .fails("BY_TIMESTAMP", "restore")
                 .notCovered("rolling-restart")
@@ -34,8 +34,7 @@ final class ServiceColumns {
                 .refuses("message.timestamp.after.max.ms", "cutover")
                 .refuses("topic ids", "delete-topic", "delete-by-id")
                 .refuses("UNSUPPORTED", "abort-transaction")
-                .refuses("(?i)support", "set-password")
-                .refuses("(?i)quorum", "restart-safety");
+                .refuses("(?i)support", "set-password");
     }
 
     static List<Condition> imitations() {

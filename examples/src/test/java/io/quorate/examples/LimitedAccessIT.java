@@ -19,6 +19,7 @@ import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Observed;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.OpenTransactions;
+import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthSection;
 import io.quorate.health.SightFinding;
@@ -34,6 +35,8 @@ import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
+import io.quorate.time.ManualTime;
+import io.quorate.time.Time;
 import io.quorate.topic.ExistingTopics;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -143,7 +146,18 @@ class LimitedAccessIT {
                             .orElse(List.of()))
                     .extracting(OpenTransaction::standing)
                     .containsExactly(OpenTransaction.Standing.ONGOING);
-            assertThat(Quorate.using(withoutRead).health().describe()).contains("producers of shop.orders-0", "READ");
+            assertThat(Quorate.using(withoutRead).health().findings()).noneMatch(SightFinding.class::isInstance);
+            // The same transaction when it is overdue, and when its timestamps are in the future.
+            for (int minutes : List.of(17, -60)) {
+                var seen = OpenTransactions.builder(withoutRead)
+                        .time(ManualTime.startingAt(Time.system().now().plus(Duration.ofMinutes(minutes))))
+                        .build()
+                        .observe();
+                assertThat(HealthCheck.with(HealthPolicy.defaults())
+                                .extend(Quorate.using(withoutRead).health(), seen, Observed.present(List.of()))
+                                .describe())
+                        .contains("WARNING not-observed", "producers of shop.orders-0", "READ");
+            }
             producer.commitTransaction();
         }
     }

@@ -9,8 +9,6 @@ import io.quorate.fixture.ClusterInUse;
 import io.quorate.fixture.OldRecords;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthFinding;
-import io.quorate.health.HealthPolicy;
-import io.quorate.health.HealthSection;
 import io.quorate.health.HealthStatus;
 import io.quorate.reassignment.execute.DurabilityResult;
 import io.quorate.reassignment.execute.ReassignmentResult;
@@ -237,11 +235,7 @@ final class Rules {
             }
             inUse.assertWorking();
             boolean spread = world.replicas().values().stream().allMatch(World::isSpread);
-            ClusterHealth health = world.choice.zooKeeper()
-                    ? tool.quorate.health(HealthPolicy.builder()
-                            .ignoring(HealthSection.QUORUM)
-                            .build())
-                    : tool.quorate.health();
+            ClusterHealth health = tool.quorate.health();
             // How full the disk of this machine is, is not the walk's doing.
             assertThat(health.findings())
                     .as(health.describe())

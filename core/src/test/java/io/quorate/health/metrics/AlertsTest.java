@@ -205,7 +205,11 @@ class AlertsTest {
                                         Faults.group("nightly", GroupStatus.LAGGING, 7)),
                         "KafkaGroupRewound"),
                 fault("partitions are moved for an hour", Faults.none().moving("orders", 0)),
-                fault("a throttle was left behind", Faults.none().throttleLeft("orders"), "KafkaThrottleLeftBehind"));
+                fault("throttled replicas without a rate", Faults.none().throttleLeft("orders")),
+                fault(
+                        "a throttle was left behind",
+                        Faults.none().throttleLeft("orders").throttledRate(),
+                        "KafkaThrottleLeftBehind"));
     }
 
     private static Arguments fault(String name, Faults faults, String... alerts) {

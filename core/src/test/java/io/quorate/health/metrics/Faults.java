@@ -48,6 +48,7 @@ final class Faults {
     private final Map<String, ConfigSet> configs = new HashMap<>();
     private final List<OngoingReassignment> moving = new ArrayList<>();
     private Map<String, GroupHealth> groups = Map.of("billing", group("billing", GroupStatus.OK, 0));
+    private Map<String, ConfigValue> defaults = Map.of();
     private double usable = 0.6;
     private Optional<String> diskProblem = Optional.empty();
     private boolean quorumReadable = true;
@@ -104,6 +105,13 @@ final class Faults {
                         new ConfigValue("2", ConfigValue.Source.DYNAMIC_TOPIC),
                         "leader.replication.throttled.replicas",
                         new ConfigValue("0:1,0:2", ConfigValue.Source.DYNAMIC_TOPIC))));
+        return this;
+    }
+
+    Faults throttledRate() {
+        defaults = Map.of(
+                "leader.replication.throttled.rate",
+                new ConfigValue("1000", ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT));
         return this;
     }
 
@@ -170,7 +178,7 @@ final class Faults {
                 .topics(Observed.present(topics))
                 .topicConfigs(Observed.present(configs))
                 .brokerConfigs(Observed.present(Map.of()))
-                .clusterDefaults(Observed.present(new ConfigSet(Map.of())))
+                .clusterDefaults(Observed.present(new ConfigSet(defaults)))
                 .reassignments(Observed.present(moving))
                 .logDirs(Observed.present(dirs))
                 .build();

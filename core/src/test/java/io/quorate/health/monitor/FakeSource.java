@@ -5,8 +5,10 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.TieredPartition;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
@@ -30,6 +32,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 final class FakeSource implements ClusterSource {
     final List<String> calls = new ArrayList<>();
     boolean silent;
+    boolean rejects;
+    boolean throttled;
+    List<OngoingReassignment> moves = List.of();
     boolean silentUntilRenewed;
     List<Topic> topics = List.of();
     int brokers = 3;
@@ -53,7 +58,7 @@ final class FakeSource implements ClusterSource {
     }
 
     private void answer() {
-        if (silent || silentUntilRenewed) {
+        if (silent || silentUntilRenewed || rejects) {
             throw new TimeoutException("nobody is there");
         }
     }
@@ -61,6 +66,11 @@ final class FakeSource implements ClusterSource {
     @Override
     public boolean responds() {
         return !silent;
+    }
+
+    @Override
+    public boolean rejectsSettings() {
+        return rejects;
     }
 
     @Override
@@ -83,11 +93,21 @@ final class FakeSource implements ClusterSource {
         for (int nodeId = 1; nodeId <= brokers; nodeId++) {
             brokerConfigs.put(nodeId, Clusters.minIsr(1));
         }
+        if (throttled) {
+            topicConfigs.replaceAll((name, own) -> with(
+                    own,
+                    "leader.replication.throttled.replicas",
+                    new ConfigValue("*", ConfigValue.Source.DYNAMIC_TOPIC)));
+            brokerConfigs.replaceAll((id, own) -> with(
+                    own,
+                    "leader.replication.throttled.rate",
+                    new ConfigValue("1000", ConfigValue.Source.DYNAMIC_BROKER)));
+        }
         for (Section section : sections) {
             switch (section) {
                 case QUORUM -> state.quorum(Observed.present(Clusters.quorum(3)));
                 case TOPICS -> state.topics(Clusters.topics(topics.toArray(Topic[]::new)));
-                case REASSIGNMENTS -> state.reassignments(Observed.present(List.of()));
+                case REASSIGNMENTS -> state.reassignments(Observed.present(moves));
                 case TOPIC_CONFIGS -> state.topicConfigs(Observed.present(topicConfigs));
                 case BROKER_CONFIGS ->
                     state.brokerConfigs(Observed.present(brokerConfigs))
@@ -142,5 +162,11 @@ final class FakeSource implements ClusterSource {
     @Override
     public void close() {
         calls.add("close");
+    }
+
+    private static ConfigSet with(ConfigSet configs, String key, ConfigValue value) {
+        Map<String, ConfigValue> all = new HashMap<>(configs.values());
+        all.put(key, value);
+        return new ConfigSet(all);
     }
 }

@@ -13,6 +13,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.health.HealthStatus;
 import io.quorate.health.TopicReadiness;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -73,12 +74,14 @@ class TopicReadinessIT {
             Stream.of(lenient, strict, single)
                     .forEach(app -> app.expect(UP, "all replicas are in sync; the principal has WRITE", WRITTEN));
             opaque.expect(UP, "all replicas are in sync; min.insync.replicas of 1 topic is unknown", WRITTEN);
+            opaque.await(HealthStatus.HEALTHY);
 
             cluster.stop(2);
             try {
                 lenient.expect(UP, "min.insync.replicas is met", WRITTEN);
                 strict.expect(DOWN, "below min.insync.replicas=2", "NotEnoughReplicasException");
                 opaque.expect(UNKNOWN, "DESCRIBE_CONFIGS on topic opaque", "NotEnoughReplicasException");
+                opaque.await(HealthStatus.UNKNOWN);
                 single.expect(DOWN, "single-0 has no leader", "TimeoutException");
             } finally {
                 cluster.start(2);
@@ -164,6 +167,10 @@ class TopicReadinessIT {
                     .withoutGroups()
                     .readyWhile(health -> true)
                     .start();
+        }
+
+        void await(HealthStatus status) {
+            until(() -> monitor.latest().orElseThrow().health(), health -> health.status() == status);
         }
 
         void await(TopicReadiness.Status status, String reason) {
