@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 /** The checks of configs: what the target will not start with, and what makes a restart worse than it need be. */
 final class ConfigChecks {
     private static final int SLOW_BACKOFF_MILLIS = 500;
+    private static final long DEFAULT_BACKOFF_MILLIS = 1000;
     private static final String MUST = "change before: ";
     private static final String SHOULD = "check before: ";
     private static final String AFTER = "after: ";
@@ -231,25 +232,35 @@ final class ConfigChecks {
     private void shutdown(Findings findings) {
         TreeSet<Integer> uncontrolled = new TreeSet<>();
         TreeSet<Integer> slow = new TreeSet<>();
+        TreeSet<Integer> raised = new TreeSet<>();
         brokers().forEach((node, configs) -> {
             if (configs.value("controlled.shutdown.enable").orElse("true").equals("false")) {
                 uncontrolled.add(node);
             }
-            if (number(node, configs, "replica.fetch.backoff.ms", 0) >= SLOW_BACKOFF_MILLIS) {
+            long backoff = number(node, configs, "replica.fetch.backoff.ms", 0);
+            if (backoff > DEFAULT_BACKOFF_MILLIS) {
+                raised.add(node);
+            } else if (backoff >= SLOW_BACKOFF_MILLIS) {
                 slow.add(node);
             }
         });
+        String advice = "Producers can stall for a second or two when leaders move. To shorten that, set it to"
+                + " 50, and set retry.backoff.ms=20 and retry.backoff.max.ms=100 in producers.";
         if (!uncontrolled.isEmpty()) {
             findings.failed(
                     PreflightCheck.SHUTDOWN,
                     List.of("controlled.shutdown.enable=false on " + Text.named("broker", uncontrolled)),
                     "Leadership would move only after the broker has stopped. Remove the setting.");
-        } else if (!slow.isEmpty()) {
+        } else if (!raised.isEmpty()) {
             findings.warning(
                     PreflightCheck.SHUTDOWN,
+                    List.of("replica.fetch.backoff.ms is above its default of 1000 on " + Text.named("broker", raised)),
+                    advice);
+        } else if (!slow.isEmpty()) {
+            findings.note(
+                    PreflightCheck.SHUTDOWN,
                     List.of("replica.fetch.backoff.ms is 500 or more (default 1000) on " + Text.named("broker", slow)),
-                    "Producers can stall for a second or two when leaders move. To shorten that, set it to"
-                            + " 50, and set retry.backoff.ms=20 and retry.backoff.max.ms=100 in producers.");
+                    advice);
         } else {
             findings.passed(PreflightCheck.SHUTDOWN);
         }

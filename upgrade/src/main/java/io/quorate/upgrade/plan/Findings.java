@@ -28,6 +28,11 @@ final class Findings {
         all.add(new PreflightFinding(check, Severity.PASSED, List.of(saw), "", Optional.empty()));
     }
 
+    /** Passes, and shows what is also true of a sound cluster. */
+    void note(PreflightCheck check, List<String> saw, String advice) {
+        all.add(new PreflightFinding(check, Severity.PASSED, kept(check, saw), advice, Optional.empty()));
+    }
+
     void warning(PreflightCheck check, List<String> saw, String remedy) {
         all.add(new PreflightFinding(check, Severity.WARNING, kept(check, saw), remedy, Optional.empty()));
     }

@@ -6,7 +6,6 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
-import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -59,9 +58,17 @@ final class NodeChecks {
 
     private void nodes(Findings findings) {
         List<String> saw = new ArrayList<>();
-        List<String> unseen = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
         for (Gap gap : survey.state().brokers().gaps()) {
-            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add(Reasons.concat("could not read ", gap.describe()));
+            if (gap.kind() != Gap.Kind.UNSUPPORTED) {
+                saw.add(Reasons.concat("could not read ", gap.describe()));
+            } else {
+                notes.add(
+                        gap.needsNewerClient()
+                                ? "could not read " + gap.describe()
+                                : "this release does not list brokers that are down");
+            }
         }
         survey.state().brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)
@@ -70,8 +77,9 @@ final class NodeChecks {
         if (!saw.isEmpty()) {
             remedies.add("Start it, or unregister it if it was decommissioned (Reassignments.unregister):"
                     + " a registered node on an old release blocks the finalization of feature levels.");
-        } else if (!unseen.isEmpty()) {
-            remedies.add("Make sure that no broker is down: this release does not list fenced brokers.");
+        } else if (!notes.isEmpty() && hasReplicasOnUnlistedBrokers()) {
+            warnings.add("a broker that hosts replicas is not listed");
+            remedies.add("Make sure that no broker is down.");
         }
         List<String> departed = survey.state().quorum().value().stream()
                 .flatMap(quorum -> quorum.observers().stream())
@@ -82,36 +90,53 @@ final class NodeChecks {
                         "node " + node + " has stopped and is neither a broker nor a voter, so it is not in the plan")
                 .toList();
         if (!departed.isEmpty()) {
-            unseen.addAll(departed);
+            warnings.addAll(departed);
             remedies.add("Unless the stopped node was decommissioned, start it and plan again.");
         }
         List<String> former = formerControllers();
         if (!former.isEmpty()) {
-            unseen.addAll(former);
+            warnings.addAll(former);
             remedies.add(FormerControllers.REMEDY);
         }
-        if (saw.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.NODES, unseen, String.join(" ", remedies));
-        } else {
+        for (Gap gap : survey.registeredControllers().gaps()) {
+            if (!finalization.isEmpty() && gap.kind() != Gap.Kind.NOT_ASKED) {
+                // Secured controllers do not answer. If one blocks the finalization, that refusal has the remedy.
+                (gap.kind() == Gap.Kind.UNSUPPORTED || gap.kind() == Gap.Kind.DENIED ? notes : warnings)
+                        .add("a former controller, if any, can block the finalization: could not read "
+                                + gap.describe());
+            }
+        }
+        if (!saw.isEmpty()) {
             saw.addAll(former);
             findings.failed(PreflightCheck.NODES, saw, String.join(" ", remedies));
+        } else if (warnings.isEmpty()) {
+            findings.note(PreflightCheck.NODES, notes, "");
+        } else {
+            warnings.addAll(notes);
+            findings.warning(PreflightCheck.NODES, warnings, String.join(" ", remedies));
         }
+    }
+
+    private boolean hasReplicasOnUnlistedBrokers() {
+        return survey.state().topics().orElse(Map.of()).values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(partition -> partition.replicas().stream())
+                .distinct()
+                .anyMatch(node -> survey.state().broker(node).isEmpty());
     }
 
     /** Only a warning: Kafka does not tell which release has registered, so a renewed registration looks the same. */
     private List<String> formerControllers() {
-        Observed<Set<Integer>> registered = survey.registeredControllers();
-        if (finalization.isEmpty() || registered.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
+        if (finalization.isEmpty()) {
             return List.of();
         }
         Map<Integer, NodeRole> roles =
                 ClusterNodes.of(survey, request.controllers()).roles();
-        List<String> saw = new ArrayList<>(Findings.unseen(registered));
-        registered.orElse(Set.of()).stream()
+        return survey.registeredControllers().orElse(Set.of()).stream()
                 .filter(node -> !roles.getOrDefault(node, NodeRole.BROKER).isController())
-                .forEach(node -> saw.add("former controller " + node + " is still registered, which blocks the"
-                        + " finalization unless it last ran the target release"));
-        return saw;
+                .map(node -> "former controller " + node + " is still registered, which blocks the"
+                        + " finalization unless it last ran the target release")
+                .toList();
     }
 
     private void versions(Findings findings) {

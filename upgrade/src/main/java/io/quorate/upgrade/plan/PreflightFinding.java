@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param check the check that produced this finding
  * @param severity the severity of the finding
  * @param saw the observations, with values; one sentence each
- * @param remedy what to do about it; empty if nothing is wrong
+ * @param remedy what to do about it; for a passed check, advice or empty
  * @param override the caller's reason for overriding the check, if any; recorded with the run
  */
 public record PreflightFinding(
@@ -33,7 +33,7 @@ public record PreflightFinding(
 
     /** The severity of a finding. */
     public enum Severity {
-        /** Nothing is wrong. */
+        /** Nothing was found wrong. The finding may carry notes, such as what this release does not report. */
         PASSED,
         /** Should be reviewed, but does not block the plan. */
         WARNING,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ClaimWarning;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The checks of what is around Kafka: Java, disks, clients, groups, the time of day. */
 final class SurroundingsChecks {
@@ -38,7 +40,7 @@ final class SurroundingsChecks {
                 .ifPresent(facts -> java(findings, facts.line(), facts.java()));
         disk(findings);
         groups(findings);
-        if (target.isPresent() && target.get().line().isAtLeast(FOUR) && isAnyOlderThanFour()) {
+        if (crosses(FOUR)) {
             clients(findings);
         }
         traffic(findings);
@@ -103,19 +105,38 @@ final class SurroundingsChecks {
                     PreflightCheck.GROUPS,
                     Text.count(survey.groups().orElse(java.util.Set.of()).size(), "consumer group")
                             + ", no hanging transactions");
+            return;
+        }
+        List<String> remedies = new ArrayList<>();
+        if (!survey.groups().isComplete()) {
+            remedies.add("Offsets of groups that cannot be read are not verified.");
+        }
+        boolean hangs = !survey.hangingTransactions().orElse(List.of()).isEmpty();
+        if (hangs) {
+            remedies.add("Abort hanging transactions with Quorate.transactionChanges().");
+        } else if (!survey.hangingTransactions().isComplete()) {
+            remedies.add("From Kafka 3.0 on, Quorate.transactions() can check open transactions.");
+        }
+        if (hangs || hasUnexpectedGroupGap()) {
+            findings.warning(PreflightCheck.GROUPS, saw, String.join(" ", remedies));
         } else {
-            findings.warning(
-                    PreflightCheck.GROUPS,
-                    saw,
-                    "Offsets of groups that cannot be read are not verified. Abort"
-                            + " hanging transactions with Quorate.transactionChanges().");
+            findings.note(PreflightCheck.GROUPS, saw, String.join(" ", remedies));
         }
     }
 
-    private boolean isAnyOlderThanFour() {
-        return survey.versions().values().stream()
-                .map(DetectedVersion::line)
-                .anyMatch(line -> line.isEmpty() || !line.get().isAtLeast(FOUR));
+    /** Nobody can read what the release does not report, and a restart needs no ACL on groups. */
+    private boolean hasUnexpectedGroupGap() {
+        return Stream.concat(survey.groups().gaps().stream(), survey.hangingTransactions().gaps().stream())
+                .anyMatch(
+                        gap -> gap.kind() == Gap.Kind.DENIED ? target.isPresent() : gap.kind() != Gap.Kind.UNSUPPORTED);
+    }
+
+    /** Whether the upgrade takes a node from an older or unknown release to this line or beyond. */
+    private boolean crosses(ReleaseLine first) {
+        return target.filter(to -> to.line().isAtLeast(first)).isPresent()
+                && survey.versions().values().stream()
+                        .map(DetectedVersion::line)
+                        .anyMatch(line -> line.isEmpty() || !line.get().isAtLeast(first));
     }
 
     private void clients(Findings findings) {
@@ -179,16 +200,20 @@ final class SurroundingsChecks {
         saw.add("producers with acks=1 or acks=0 may lose records whenever"
                 + " a leader stops, and Quorate cannot detect them");
         saw.add("make sure that clients list more than one broker in bootstrap.servers");
-        if (survey.era() == Era.ZOOKEEPER
-                && target.map(to -> to.line().isAtLeast(NEWER_ZOOKEEPER)).orElse(false)) {
+        boolean needsNewerZooKeeper = survey.era() == Era.ZOOKEEPER && crosses(NEWER_ZOOKEEPER);
+        if (needsNewerZooKeeper) {
             saw.add("the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)");
         }
-        if (target.isPresent() && target.get().line().isAtLeast(FOUR) && isAnyOlderThanFour()) {
+        if (crosses(FOUR)) {
             saw.add("you do not rely on a custom log4j.properties (see"
                     + " KAFKA_LOG4J_OPTS): 4.0 and newer use Log4j 2, which supports such"
                     + " files only partly. Convert it, or use config/log4j2.yaml");
         }
-        findings.warning(
-                PreflightCheck.ASSUMPTIONS, saw, "Only records acknowledged with acks=all are guaranteed to survive.");
+        String remedy = "Only records acknowledged with acks=all are guaranteed to survive.";
+        if (needsNewerZooKeeper || crosses(FOUR)) {
+            findings.warning(PreflightCheck.ASSUMPTIONS, saw, remedy);
+        } else {
+            findings.note(PreflightCheck.ASSUMPTIONS, saw, remedy);
+        }
     }
 }

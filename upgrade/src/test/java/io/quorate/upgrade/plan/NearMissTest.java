@@ -113,8 +113,8 @@ class NearMissTest {
         cases.add(surveys(PreflightCheck.UNCLEAN_ELECTION, unclean("true"), unclean("false")));
         cases.add(sketches(
                 PreflightCheck.SHUTDOWN,
-                sketch -> sketch.brokerConfig(1, "replica.fetch.backoff.ms", "500"),
-                sketch -> sketch.brokerConfig(1, "replica.fetch.backoff.ms", "499")));
+                sketch -> sketch.brokerConfig(1, "replica.fetch.backoff.ms", "1001"),
+                sketch -> sketch.brokerConfig(1, "replica.fetch.backoff.ms", "1000")));
         cases.add(surveys(PreflightCheck.TRAFFIC, traffic(151), traffic(150)));
         cases.add(surveys(PreflightCheck.TRAFFIC, afterSilence(1), afterSilence(0.4)));
         cases.add(surveys(PreflightCheck.HOSTS, installing(Optional.of("missing")), installing(Optional.empty())));

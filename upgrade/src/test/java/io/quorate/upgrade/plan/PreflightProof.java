@@ -50,7 +50,7 @@ final class PreflightProof {
                 .version("4.0.1")
                 .nodes(3)
                 .logDirs(2)
-                .property("replica.fetch.backoff.ms", "499")
+                .property("replica.fetch.backoff.ms", "1000")
                 .property("min.insync.replicas", "2")
                 .start()) {
             PreflightProof proof = new PreflightProof(cluster);
@@ -117,7 +117,7 @@ final class PreflightProof {
         finds(PreflightCheck.REASSIGNMENTS, "t-0 is being reassigned");
 
         cluster.install(3, KafkaDistribution.of("4.0.2"));
-        cluster.configure(3, Map.of("replica.fetch.backoff.ms", "500"), Set.of());
+        cluster.configure(3, Map.of("replica.fetch.backoff.ms", "1001"), Set.of());
         cluster.start(3);
         List.of(
                         PreflightCheck.NODES,

@@ -84,7 +84,7 @@ class PreflightTest {
     }
 
     @Test
-    void warnsWhereFencedBrokersAreNotTold() {
+    void passesWhereFencedBrokersAreNotListed() {
         Sketch sketch = healthy();
         Gap gap = new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "before 4.0");
         UpgradeSurvey.Builder survey = UpgradeSurvey.builder(
@@ -95,7 +95,7 @@ class PreflightTest {
 
         assertThat(finding(survey, UpgradeRequest.to(TARGET), PreflightCheck.NODES)
                         .severity())
-                .isEqualTo(Severity.WARNING);
+                .isEqualTo(Severity.PASSED);
     }
 
     @Test

@@ -107,7 +107,7 @@ class SurroundingsChecksTest {
     void saysWhatMakesAShutdownSlow() {
         assertThat(finding(healthy().brokerConfig(1, "replica.fetch.backoff.ms", "1000"), PreflightCheck.SHUTDOWN)
                         .describe())
-                .contains("WARNING")
+                .contains("PASSED")
                 .contains("set it to 50");
         assertThat(finding(healthy().brokerConfig(1, "controlled.shutdown.enable", "false"), PreflightCheck.SHUTDOWN)
                         .severity())
