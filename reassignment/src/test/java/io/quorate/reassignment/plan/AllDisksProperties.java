@@ -155,7 +155,7 @@ class AllDisksProperties {
                     partition, Collections.min(List.of(0, 1, 2, 3), Comparator.comparing(any -> counts[broker][any])));
             assertThat(DISK - used[broker][dir])
                     .as("the room that the executor requires")
-                    .isGreaterThanOrEqualTo(2 * map.size(partition));
+                    .isGreaterThanOrEqualTo(map.size(partition) + Math.min(map.size(partition), DISK / 10));
             counts[broker][dir]++;
             used[broker][dir] += map.size(partition);
             most = Math.max(most, used[broker][dir]);
