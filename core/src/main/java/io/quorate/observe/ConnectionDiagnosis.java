@@ -4,7 +4,6 @@ package io.quorate.observe;
 import io.quorate.internal.Durations;
 import io.quorate.internal.JsonParts;
 import io.quorate.internal.admin.ClientContext;
-import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
@@ -16,6 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,8 +156,20 @@ public final class ConnectionDiagnosis implements OperationResult {
         }
         String text = String.join("\n", lines);
         return problem()
-                .map(found -> Reasons.typed(text, message -> Diagnoses.error(found, message)))
+                .map(found -> Reasons.typed(text, message -> error(found, message)))
                 .orElse(text);
+    }
+
+    private static Throwable error(ConnectionProblem problem, String message) {
+        return switch (problem) {
+            case INVALID_SETTINGS, UNREADABLE_TRUST_STORE, UNREADABLE_KEY_STORE -> new ConfigException(message);
+            case LOGIN_FAILED, SASL_NOT_ENABLED -> new SaslAuthenticationException(message);
+            case MECHANISM_NOT_ENABLED -> new UnsupportedSaslMechanismException(message);
+            case CERTIFICATE_EXPIRED, CERTIFICATE_FOR_OTHER_HOST, CERTIFICATE_UNTRUSTED ->
+                new SslAuthenticationException(message);
+            case TLS_MISMATCH, CLIENT_CERTIFICATE_REQUIRED -> new SslAuthenticationException(message);
+            default -> new TimeoutException(message);
+        };
     }
 
     /**

@@ -8,6 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.ClusterReadException;
 import io.quorate.error.ConsentRequiredException;
+import io.quorate.internal.Obstacles;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Reasons;
 import java.util.List;
@@ -78,9 +79,10 @@ class FailureCausesTest {
     void aMissingConsentDecidesOnlyIfItIsTheSoleObstacle() {
         String consent = Reasons.typed("no consent", ConsentRequiredException::new);
 
-        assertThat(Reasons.decisive(List.of(consent))).containsExactly(consent);
-        assertThat(Reasons.decisive(List.of(consent, "open transaction"))).containsExactly("open transaction");
-        assertThat(Reasons.decisiveOfTyped(Stream.of("waits for it", consent))).containsExactly(consent);
+        assertThat(Obstacles.decisive(List.of(consent))).containsExactly(consent);
+        assertThat(Obstacles.decisive(List.of(consent, "open transaction"))).containsExactly("open transaction");
+        assertThat(Obstacles.decisiveOfTyped(Stream.of("waits for it", consent)))
+                .containsExactly(consent);
     }
 
     @Test

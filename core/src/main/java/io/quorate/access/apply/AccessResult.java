@@ -7,6 +7,7 @@ import io.quorate.access.AccessReport;
 import io.quorate.access.AccessStep;
 import io.quorate.internal.DriftText;
 import io.quorate.internal.JsonParts;
+import io.quorate.internal.Obstacles;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
@@ -84,7 +85,7 @@ public record AccessResult(
                 .collect(Collectors.joining());
         Stream<Stream<String>> reasons = Stream.of(
                 results.stream().map(AccessStepResult::detail),
-                Reasons.decisiveOfTyped(changes.leftOut().stream().map(AccessChanges.LeftOut::reason)),
+                Obstacles.decisiveOfTyped(changes.leftOut().stream().map(AccessChanges.LeftOut::reason)),
                 after.violations().stream().map(AccessDrift::describe));
         return Reasons.from(done + held + "\n" + after.describe(), reasons.flatMap(some -> some));
     }

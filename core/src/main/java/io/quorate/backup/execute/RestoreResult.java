@@ -6,6 +6,7 @@ import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.JsonParts;
+import io.quorate.internal.Obstacles;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
@@ -98,7 +99,7 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
         return Stream.of(
                         outdated.stream().map(reason -> Reasons.typed(reason, OutdatedPlanException::new)),
                         steps.stream().map(StepResult::describe),
-                        Reasons.decisiveOfTyped(
+                        Obstacles.decisiveOfTyped(
                                 plan.steps(RestoreStep.Outcome.REFUSED).stream().map(RestoreStep::detail)))
                 .flatMap(some -> some);
     }

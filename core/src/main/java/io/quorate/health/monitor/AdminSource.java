@@ -13,6 +13,7 @@ import io.quorate.group.transaction.OpenTransactions;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.health.probe.ProbeReport;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.PollingAdmin;
 import io.quorate.internal.connection.Diagnoses;
@@ -30,7 +31,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.jspecify.annotations.Nullable;
 
 /** Looks with a client of its own, which is made when it is needed. Used by one thread. */
@@ -170,7 +170,8 @@ final class AdminSource implements ClusterSource {
             // No wait: explain() has just run this diagnosis.
             return Diagnoses.of(settings())
                     .fault(ClientContext.KEPT, Duration.ZERO)
-                    .filter(fault -> fault.definite() || fault.error().apply("") instanceof AuthenticationException)
+                    .filter(fault -> fault.definite()
+                            || AdminErrors.isFailedLogin(fault.error().apply("")))
                     .isPresent();
         } catch (RuntimeException e) {
             return false; // the application's supplier of addresses failed

@@ -18,7 +18,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
@@ -114,10 +113,9 @@ public final class Diagnoses implements Diagnoser {
         return new DiagnosedGap(found.summary(), found.remedy());
     }
 
-    /** The error with which Kafka's client reports the problem. */
-    public static Throwable error(ConnectionProblem problem, String message) {
+    /** How a call of a running client ends: with a failed login, or else a timeout. */
+    private static Throwable error(ConnectionProblem problem, String message) {
         return switch (problem) {
-            case INVALID_SETTINGS, UNREADABLE_TRUST_STORE, UNREADABLE_KEY_STORE -> new ConfigException(message);
             case LOGIN_FAILED, SASL_NOT_ENABLED -> new SaslAuthenticationException(message);
             case MECHANISM_NOT_ENABLED -> new UnsupportedSaslMechanismException(message);
             case CERTIFICATE_EXPIRED, CERTIFICATE_FOR_OTHER_HOST, CERTIFICATE_UNTRUSTED ->

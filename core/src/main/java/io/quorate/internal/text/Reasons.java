@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.text;
 
-import io.quorate.error.ConsentRequiredException;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,19 +31,6 @@ public final class Reasons {
     /** The reason for a change that the mode leaves out. Any other type wins in {@link #from}, because it is more specific. */
     public static String notAllowed(String text) {
         return typed(text, NOT_ALLOWED);
-    }
-
-    /** The obstacles that decide the cause of a refusal. A missing consent counts only if there is no other obstacle. */
-    public static Stream<String> decisive(List<String> obstacles) {
-        List<String> others = obstacles.stream()
-                .filter(one -> !(cause(one) instanceof ConsentRequiredException))
-                .toList();
-        return (others.isEmpty() ? obstacles : others).stream();
-    }
-
-    /** Like {@link #decisive}, but ignores obstacles without a type, such as a step that waits for one which lacks consent. */
-    public static Stream<String> decisiveOfTyped(Stream<String> obstacles) {
-        return decisive(obstacles.filter(one -> TYPES.containsKey(new Key(one))).toList());
     }
 
     /** The text with this type, unless it already has one. */

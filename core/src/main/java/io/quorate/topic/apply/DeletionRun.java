@@ -7,6 +7,7 @@ import io.quorate.group.ResetPlan;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetResult;
 import io.quorate.group.ResetTarget;
+import io.quorate.internal.Obstacles;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.OffsetQuery;
@@ -50,7 +51,7 @@ final class DeletionRun {
                 false,
                 Reasons.from(
                         "Did not delete records:\n  " + String.join("\n  ", Repeats.similar(problems)),
-                        Reasons.decisive(problems)));
+                        Obstacles.decisive(problems)));
     }
 
     OperationResult run() {

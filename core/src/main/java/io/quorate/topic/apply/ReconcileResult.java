@@ -2,6 +2,7 @@
 package io.quorate.topic.apply;
 
 import io.quorate.internal.JsonParts;
+import io.quorate.internal.Obstacles;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.Reasons;
@@ -205,7 +206,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                                 .filter(one -> !one.isSuccess()
                                         && topics.test(one.step().topic()))
                                 .map(StepResult::detail),
-                        Reasons.decisiveOfTyped(changes.leftOut().stream()
+                        Obstacles.decisiveOfTyped(changes.leftOut().stream()
                                 .filter(left -> topics.test(left.drift().topic()))
                                 .map(TopicChanges.LeftOut::reason)),
                         violations.stream().map(TopicDrift::describe))

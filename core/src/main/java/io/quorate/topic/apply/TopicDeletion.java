@@ -4,6 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.Durations;
+import io.quorate.internal.Obstacles;
 import io.quorate.internal.StoredJson;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
@@ -96,7 +97,7 @@ public final class TopicDeletion {
                     false,
                     Reasons.from(
                             "Did not delete topic " + topic + ":\n  " + String.join("\n  ", problems),
-                            Reasons.decisive(problems)));
+                            Obstacles.decisive(problems)));
         }
         try {
             new TopicEdits(calls).delete(topic, plan.topicId());

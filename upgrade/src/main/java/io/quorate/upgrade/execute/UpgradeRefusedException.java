@@ -2,6 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.Obstacles;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ public final class UpgradeRefusedException extends KafkaOperationException {
                 Reasons.from(
                         "Cannot " + what + " (" + changed + " was changed): "
                                 + String.join(" ", Repeats.similar(reasons)),
-                        Reasons.decisive(reasons)),
+                        Obstacles.decisive(reasons)),
                 null);
         this.reasons = new ArrayList<>(reasons);
     }
