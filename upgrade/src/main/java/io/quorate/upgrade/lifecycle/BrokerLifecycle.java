@@ -160,7 +160,8 @@ public interface BrokerLifecycle {
      * Returns the Java version for the node's next start.
      *
      * @param nodeId the node id
-     * @return the feature version, for example 17. If unavailable, preflight says that it was not checked (4.0 needs 17)
+     * @return the feature version, for example 17. If unavailable, preflight says that it was not checked (4.0 needs 17). A value with
+     *     a gap is only that of the running process: if it is too old, the plan warns instead of blocking
      */
     default Observed<Integer> javaVersion(int nodeId) {
         return notAvailable("Java version of node " + nodeId);

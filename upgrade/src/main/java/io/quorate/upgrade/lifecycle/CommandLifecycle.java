@@ -9,6 +9,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import io.quorate.upgrade.version.KafkaVersion;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,9 @@ import java.util.stream.Stream;
  * value that is not one shell-safe word fails the call.
  *
  * <p>A command exits with 0 on success, or with 75 if it was fenced by a higher token, in which case its last output line names the owner
- * as {@code runId/token}. Any other exit code is a failure. Each command must do the following:
+ * as {@code runId/token}. Any other exit code is a failure. If a command fails between the stop and the start of a node with 255, as
+ * {@code ssh} does, or while the status is unknown, a run waits for the status for up to its node timeout, and repeats the command if that
+ * is still needed. Each command must do the following:
  * <ul>
  * <li>status: print {@code state=RUNNING} or {@code state=STOPPED}, {@code startId=} with a value unique to each start (process id and
  *     start time), {@code version=} with the running or installed release and, if known, {@code nodeId=}, {@code exitCode=} and
@@ -213,7 +216,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                     nodeId,
                     "Refused to start node " + nodeId + " because it may already be running: " + before.describe()
                             + ". A second process would corrupt its log directories. Fix the status command first.",
-                    null);
+                    new ConnectException("the host reported no state"));
         }
         commands.change(fence, nodeId, Step.START, Map.of());
     }
@@ -287,7 +290,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
             if (commands.callsScript(Step.STATUS) && !answer.hasScriptVersion()) {
                 warnings.add(OLD_SCRIPT);
             }
-            List<String> obstacles = List.copyOf(answer.section("problem.").values());
+            List<String> obstacles = new ArrayList<>(answer.section("problem.").values());
+            answer.text("denied")
+                    .filter(why -> commands.hasOneLogin())
+                    .ifPresent(why -> obstacles.add(why + ": use CommandLifecycle.sshBuilder(hosts).sudo()"));
             return Optional.of(HostLimits.of(obstacles, warnings, answer.section("fixed.")));
         });
     }
@@ -321,6 +327,12 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<Integer> javaVersion(int nodeId) {
+        if (!commands.has(Step.JAVA) && commands.callsScript(Step.STATUS)) {
+            Observed<Observed<Integer>> found =
+                    fromStatus(nodeId, "Java version", answer -> answer.javaVersion(nodeId));
+            return found.value()
+                    .orElseGet(() -> Observed.unavailable(found.gaps().get(0)));
+        }
         return commands.read(
                 nodeId, Step.JAVA, printed -> Integer.valueOf(printed.output().strip()));
     }

@@ -40,6 +40,11 @@ final class CommandRunner {
             return exitCode == 2 && lines().stream().anyMatch(line -> line.startsWith("unknown: "));
         }
 
+        /** Kafka's {@code JmxTool} fails if it is connected and no MBean matches. */
+        boolean isNoMatchingMBean() {
+            return exitCode == 1 && output.contains("No matched attributes for the queried objects");
+        }
+
         String describe() {
             return "exit code " + exitCode + " and output '" + output.strip() + "'";
         }

@@ -83,6 +83,17 @@ final class NodeAnswer {
                 id.map(found -> Observed.of(found, List.of(empty))).orElseGet(() -> Observed.unavailable(empty)));
     }
 
+    /** The Java of the next start, or else that of the running process, with a gap. */
+    Optional<Observed<Integer>> javaVersion(int nodeId) {
+        Gap next = new Gap("Java version of node " + nodeId, Gap.Kind.UNSUPPORTED, "its next start may use another");
+        return number("java").map(Observed::present).or(() -> number("runningJava")
+                .map(now -> Observed.of(now, List.of(next))));
+    }
+
+    private Optional<Integer> number(String key) {
+        return text(key).filter(value -> value.matches("[0-9]{1,9}")).map(Integer::valueOf);
+    }
+
     /** The scripts of earlier releases report no version. */
     boolean hasScriptVersion() {
         return text("script").isPresent();

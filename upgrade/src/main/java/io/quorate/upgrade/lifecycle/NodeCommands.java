@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
+import java.net.ConnectException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 final class NodeCommands {
     private static final int NOTHING_KEPT = 3;
     private static final int FENCED = 75;
+    private static final int SSH_FAILED = 255;
     private static final Pattern OWNER = Pattern.compile("(.+)/([0-9]{1,18})");
 
     private final CommandLifecycleBuilder settings;
@@ -31,6 +33,11 @@ final class NodeCommands {
 
     List<Integer> nodes() {
         return settings.nodes();
+    }
+
+    /** Only then does the status command have the same rights as those that change the node. */
+    boolean hasOneLogin() {
+        return !settings.nodesWithStandardScript().isEmpty();
     }
 
     /** Commands of the user's own count if they name the script. */
@@ -77,7 +84,8 @@ final class NodeCommands {
         }
         try {
             Finished printed = run(nodeId, step, Map.of(), input);
-            return printed.exitCode() == 0 ? Observed.present(parse.apply(printed)) : gap(subject, printed);
+            boolean hasAnswered = printed.exitCode() == 0 || (step == Step.METRICS && printed.isNoMatchingMBean());
+            return hasAnswered ? Observed.present(parse.apply(printed)) : gap(subject, printed);
         } catch (LifecycleException | IllegalArgumentException e) {
             return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
         }
@@ -107,7 +115,10 @@ final class NodeCommands {
                     ? "the script on its host does not support this command. Install the current quorate-node there."
                     : "the command failed with " + finished.describe()
                             + ". Run it manually to find the cause, then repeat the call.";
-            throw new LifecycleException(nodeId, "Could not " + step.describe() + " node " + nodeId + ": " + why, null);
+            throw new LifecycleException(
+                    nodeId,
+                    "Could not " + step.describe() + " node " + nodeId + ": " + why,
+                    finished.exitCode() == SSH_FAILED ? new ConnectException("ssh failed") : null);
         }
     }
 

@@ -58,6 +58,8 @@ final class SurroundingsChecks {
                     host == null ? Optional.empty() : host.java().value();
             if (java.isEmpty()) {
                 unseen.add("the Java version of node " + node + " is unknown");
+            } else if (java.get() < needed && host != null && !host.java().isComplete()) {
+                unseen.add("node " + node + " runs Java " + java.get() + ", and the Java of its next start is unknown");
             } else if (java.get() < needed) {
                 old.add("node " + node + " starts with Java " + java.get());
             }

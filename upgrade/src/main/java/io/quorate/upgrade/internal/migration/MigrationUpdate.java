@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.migration;
 
 import io.quorate.upgrade.internal.phase.ReadBack;
+import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -34,6 +35,10 @@ final class MigrationUpdate implements NodeUpdate {
 
     @Override
     public void apply(RunContext context, int nodeId, Roll roll) {
+        new HostWait(context, nodeId).update(() -> configure(context, nodeId, roll));
+    }
+
+    private void configure(RunContext context, int nodeId, Roll roll) {
         BrokerLifecycle lifecycle = context.lifecycle();
         Fence fence = context.journal().fence();
         if (roll.purpose() == Roll.Purpose.RESTART) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -15,6 +16,7 @@ import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** What an upgrade or a restart changes on a node: the release and the settings. */
 public final class ReleaseUpdate implements NodeUpdate {
@@ -44,26 +46,27 @@ public final class ReleaseUpdate implements NodeUpdate {
     public void apply(RunContext context, int nodeId, Roll roll) {
         BrokerLifecycle lifecycle = context.lifecycle();
         Fence fence = context.journal().fence();
+        HostWait host = new HostWait(context, nodeId);
+        Consumer<KafkaVersion> install = version -> host.update(() -> lifecycle.install(fence, nodeId, version));
         boolean isBack = roll.purpose() == Roll.Purpose.BACK;
         ConfigChange change = context.plan().change(roll, nodeId);
-        Optional<KafkaVersion> installed = roll.version().isPresent() && !change.isEmpty()
-                ? lifecycle.status(nodeId).version()
-                : Optional.empty();
+        Optional<KafkaVersion> installed =
+                roll.version().isPresent() && !change.isEmpty() ? host.status().version() : Optional.empty();
         roll.version()
                 .or(() -> isBack ? plannedRelease(context.plan(), nodeId) : Optional.empty())
-                .ifPresent(version -> lifecycle.install(fence, nodeId, version));
+                .ifPresent(install);
         try {
             if (isBack) {
-                new PreviousSettings(context, nodeId).restore();
+                host.update(new PreviousSettings(context, nodeId)::restore);
             } else if (!change.isEmpty()) {
-                lifecycle.applyConfig(fence, nodeId, change);
+                host.update(() -> lifecycle.applyConfig(fence, nodeId, change));
             }
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
             // The node is started again, and the new release must not run without its settings, such as a pinned
             // protocol.
-            installed.ifPresent(version -> lifecycle.install(fence, nodeId, version));
+            installed.ifPresent(install);
             throw e;
         }
     }

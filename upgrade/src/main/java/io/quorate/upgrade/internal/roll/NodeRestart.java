@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.claim.HeldClaim;
+import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 
@@ -38,6 +40,7 @@ final class NodeRestart {
     private final String key;
     private final PostStopCheck postStop;
     private final HeldClaim claim;
+    private final HostWait host;
 
     NodeRestart(RunContext context, Roll roll, int nodeId) {
         this(context, roll, nodeId, PostStopCheck.open(context), HeldClaim.none());
@@ -45,6 +48,7 @@ final class NodeRestart {
 
     NodeRestart(RunContext context, Roll roll, int nodeId, PostStopCheck postStop, HeldClaim claim) {
         this.claim = claim;
+        this.host = new HostWait(context, nodeId);
         this.context = context;
         this.postStop = postStop;
         this.lifecycle = context.lifecycle();
@@ -114,7 +118,7 @@ final class NodeRestart {
                 .orElse(status.startId().orElse(""));
         RunClaims.require(claim);
         context.tracker().node(nodeId, NodeStage.STOPPING, "");
-        Optional<LifecycleException> failure = NodeStop.perform(context, nodeId, startId);
+        Optional<LifecycleException> failure = NodeStop.perform(context, nodeId, startId, this::mayStillStop);
         if (failure.isPresent()) {
             context.tracker().failed(nodeId, "did not stop");
             throw new RunStoppedException(
@@ -122,6 +126,19 @@ final class NodeRestart {
                     List.of(
                             "Node " + nodeId + " did not stop: " + failure.get().getMessage(),
                             "If it is still shutting down, it will stay down until you repeat the call, which starts it."));
+        }
+    }
+
+    /** The cluster may have changed during an outage. The node may be shutting down, so a refusal must not end the run yet. */
+    private boolean mayStillStop() {
+        try {
+            RunClaims.require(claim);
+            return new PreStopCheck(context, new RecentPolls(context))
+                    .check(Set.of(nodeId))
+                    .verdict()
+                    .isSafe();
+        } catch (RunStoppedException e) {
+            return false;
         }
     }
 
@@ -142,7 +159,7 @@ final class NodeRestart {
 
     private void startAfter(RuntimeException failure) {
         context.tracker().failed(nodeId, String.valueOf(failure.getMessage()));
-        lifecycle.start(context.journal().fence(), nodeId);
+        host.start();
         context.tracker()
                 .warn("Node " + nodeId + " was started again after an error. Check that it rejoins the cluster.");
     }
@@ -170,7 +187,7 @@ final class NodeRestart {
     private void requireStillStopped() {
         boolean changesNothing = roll.purpose() == Roll.Purpose.RESTART
                 && context.plan().change(roll, nodeId).isEmpty();
-        if (!changesNothing && lifecycle.status(nodeId).isRunning()) {
+        if (!changesNothing && host.status().isRunning()) {
             context.tracker().failed(nodeId, "was started outside this run");
             throw new RunStoppedException(
                     Outcome.BLOCKED,
@@ -196,7 +213,7 @@ final class NodeRestart {
             startAfter(e);
             throw e;
         }
-        lifecycle.start(context.journal().fence(), nodeId);
+        host.start();
         context.journal().done(Action.START, key, Map.of());
     }
 

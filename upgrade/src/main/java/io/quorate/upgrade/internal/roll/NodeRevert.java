@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -102,6 +103,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
     private boolean revert(Roll roll, Roll back, List<NodeStep> failed, List<String> reasons) {
         List<NodeStep> restorable = new ArrayList<>();
         for (NodeStep step : failed) {
+            new HostWait(context, step.nodeId()).status("was not restored, and may have been left stopped");
             Optional<String> obstacle = context.update().revertObstacle(context, step.nodeId());
             obstacle.ifPresent(reasons::add);
             if (obstacle.isEmpty() || roll.version().isPresent()) {
@@ -143,6 +145,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             context.journal()
                     .done(Action.TURN, RunJournal.restartKey(back.purpose().name(), nodeId), Map.of());
         }
+        ServerLog.warnOfErrors(context, nodeId);
         context.tracker().failed(nodeId, "restored");
         return "Node " + nodeId + " runs "
                 + back.version()

@@ -3,7 +3,6 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -162,7 +161,7 @@ public final class NodeRoller {
             steps.forEach(step -> context.tracker().node(step.nodeId(), NodeStage.COOLING_DOWN, ""));
             context.signals().waitFor(context.settings().coolDown());
             soak.await(led, watch);
-            steps.forEach(this::warnOfErrors);
+            steps.forEach(step -> ServerLog.warnOfErrors(context, step.nodeId()));
             verifier.afterWave();
             watch.require();
         } catch (NodeFailedException failure) {
@@ -193,14 +192,6 @@ public final class NodeRoller {
                             + " argument or environment variable replaces the value. Then repeat the call, or call rollBack(plan).");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
-    }
-
-    private void warnOfErrors(NodeStep step) {
-        Observed<List<String>> errors = context.lifecycle().loggedErrors(step.nodeId());
-        errors.orElse(List.of()).stream()
-                .filter(line -> line.contains("Invalid version") || line.contains("SchemaException"))
-                .findFirst()
-                .ifPresent(line -> context.tracker().warn("Node " + step.nodeId() + " logged: " + line));
     }
 
     static Set<Integer> ids(List<NodeStep> steps) {

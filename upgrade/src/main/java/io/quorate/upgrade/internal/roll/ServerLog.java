@@ -3,7 +3,10 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.MinIsrReplay;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.CommandLifecycle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +29,12 @@ final class ServerLog {
     private static final Pattern LOGGER = Pattern.compile(" \\([\\w.$]+\\)$|^(?:\\[[^]]*] )?[\\w.$]+ - ");
 
     private static final int LONGEST = 500;
+    private static final int JOURNAL_LINES = 10;
+
+    /** The node script's prefixes for lines of the unit's journal, and for its own findings. */
+    private static final String JOURNAL = "journal: ";
+
+    private static final String FINDING = "quorate-node: ";
 
     private ServerLog() {}
 
@@ -46,20 +55,55 @@ final class ServerLog {
         }
     }
 
+    /** Reports what is wrong with a node that has rejoined, or beside it on its host. */
+    static void warnOfErrors(RunContext context, int nodeId) {
+        List<String> errors = context.lifecycle().loggedErrors(nodeId).orElse(List.of());
+        errors.stream()
+                .filter(line -> line.contains("Invalid version") || line.contains("SchemaException"))
+                .findFirst()
+                .ifPresent(line -> context.tracker().warn("Node " + nodeId + " logged: " + line));
+        after(FINDING, errors)
+                .forEach(line -> context.tracker().warn("On the host of node " + nodeId + ", " + line + "."));
+    }
+
+    private static List<String> after(String prefix, List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .toList();
+    }
+
+    /** A shell or a JVM reports in no fixed format. Long lines are left out, because a secret that was cut would not be recognized. */
+    private static String quote(List<String> journal) {
+        List<String> lines = journal.stream()
+                .map(String::strip)
+                .filter(line -> !line.startsWith("at ") && line.length() <= LONGEST)
+                .distinct()
+                .toList();
+        return String.join(" | ", lines.subList(Math.max(0, lines.size() - JOURNAL_LINES), lines.size()));
+    }
+
     /** A sentence on what the log of a node says, or on why nobody knows. */
     static String explain(BrokerLifecycle lifecycle, int nodeId) {
+        String hint = lifecycle instanceof CommandLifecycle ? " With systemd, also see journalctl for its unit." : "";
         Observed<List<String>> log = lifecycle.serverLog(nodeId);
         Observed<List<String>> errors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);
         if (errors.value().isEmpty()) {
             return "Check its log for the cause; Quorate could not read it: "
-                    + log.gaps().get(0).describe() + ".";
+                    + log.gaps().get(0).describe() + "." + hint;
         }
-        List<String> lines = errors.value().get();
+        List<String> journal = after(JOURNAL, errors.value().get()).stream()
+                .map(Secrets::hideAssigned)
+                .toList();
+        if (!journal.isEmpty() && lastStart(journal) == 0) {
+            return "Its unit's journal (journalctl) says: \"" + quote(journal) + "\".";
+        }
+        List<String> lines = journal.isEmpty() ? errors.value().get() : journal;
         boolean failsInReplay =
                 lines.stream().skip(lastStart(lines)).anyMatch(line -> line.contains("maybeReplayClearElrRecord"));
         return cause(lines)
                         .map(cause -> "Its log says: " + cause + (cause.endsWith(".") ? "" : "."))
-                        .orElse("Its log contains no error.")
+                        .orElse("Its log contains no error." + hint)
                 + (failsInReplay ? " To repair it, " + MinIsrReplay.REPAIR + "." : "");
     }
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.apache.kafka.common.config.types.Password;
@@ -28,6 +29,8 @@ public final class Secrets {
     private static final int MIN_LENGTH = 4;
 
     private static final int ITERATIONS = 210_000;
+
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*=\\s*(?=(\\S+))");
 
     private final SortedMap<String, String> values = new TreeMap<>();
 
@@ -93,6 +96,20 @@ public final class Secrets {
     /** For text from elsewhere, such as a broker's log or a command's error, which may quote a value or a part of a JAAS config. */
     public String redact(String text) {
         return Redaction.hideSecrets(text, values.values(), MIN_LENGTH);
+    }
+
+    /** For a line that may show options or variables that no plan knows. A value may contain spaces, so the rest of the line goes too. */
+    public static String hideAssigned(String line) {
+        String shown = ASSIGNMENT
+                .matcher(line)
+                .results()
+                .filter(found -> SecretKeys.mayBeSecret(found.group(1), found.group(2)))
+                .findFirst()
+                .map(found -> line.substring(0, found.end()) + HIDDEN)
+                .orElse(line);
+        return SecretKeys.OPTION
+                .matcher(shown)
+                .replaceAll(option -> option.group().endsWith(HIDDEN) ? "$0" : HIDDEN);
     }
 
     /** Hides whole values only. */
