@@ -52,7 +52,9 @@ final class ReadmeExample {
 
     static void upgrade(Quorate quorate) {
         // README upgrade begin
-        BrokerLifecycle nodes = CommandLifecycle.overSsh(Map.of(1, "kafka-1", 2, "kafka-2", 3, "kafka-3"));
+        BrokerLifecycle nodes = CommandLifecycle.sshBuilder(Map.of(1, "kafka-1", 2, "kafka-2", 3, "kafka-3"))
+                .sudo()
+                .build();
         Upgrades upgrades = Upgrades.of(quorate, nodes, FileUpgradeJournal.in(Path.of("upgrade-journal")));
         UpgradePlan upgrade = upgrades.plan(KafkaVersion.of("4.4.0"));
         System.out.println(upgrade.describe());

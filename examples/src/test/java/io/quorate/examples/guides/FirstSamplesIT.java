@@ -379,7 +379,7 @@ class FirstSamplesIT {
                 .replace("// Later", "org.junit.jupiter.api.Assertions.assertDoesNotThrow(meanwhile); // Later")
                 .replaceAll(ADDRESSES, '"' + cluster.bootstrapServers() + '"')
                 .replaceAll("HealthMonitor monitor = .*;", "$0 testCluster.closeFirst(monitor);")
-                .replaceAll("CommandLifecycle\\.overSsh.*;", "testNodes;");
+                .replaceAll("CommandLifecycle\\.sshBuilder[^;]*;", "testNodes;");
         assertThat(sample).as("a sample must reach only the test cluster").doesNotContainPattern(":909\\d\\b|Ssh");
         Map<String, Object> given = new HashMap<>(Map.of(
                 "io.quorate.Quorate quorate",

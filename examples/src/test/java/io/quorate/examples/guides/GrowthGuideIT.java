@@ -399,7 +399,7 @@ class GrowthGuideIT {
         List<Object> results = new ArrayList<>();
         String local = sample("Quorate.connect")
                 .replaceFirst("connect\\(\".*\"\\)", "connect(\"" + addresses(1, 2, 3) + "\")")
-                .replaceAll("CommandLifecycle.overSsh\\(.*\\);", "hosts;");
+                .replaceAll("CommandLifecycle.sshBuilder[^;]*;", "hosts;");
         assertThat(local).doesNotContain("kafka-1");
         guide.run(
                 local + "Collections.addAll(results, quorate, moves, upgrades);",

@@ -47,7 +47,13 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
     Hosts(Path directory, String release, String startLine) throws IOException {
         this.directory = directory;
         this.release = release;
-        this.startLine = startLine;
+        // These hosts have neither users nor units.
+        this.startLine = startLine
+                .replace("sudo -u kafka ", "")
+                .replace(
+                        "sudo systemctl enable --now kafka",
+                        "\"$KAFKA_HOME/bin/kafka-server-start.sh\" server.properties");
+        assertThat(this.startLine).doesNotContain("sudo", "systemctl");
         script("kafka-storage.sh", "kafka.tools.StorageTool");
         script("kafka-server-start.sh", "kafka.Kafka");
         script("kafka-features.sh", "org.apache.kafka.tools.FeatureCommand");
