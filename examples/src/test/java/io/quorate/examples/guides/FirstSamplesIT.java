@@ -380,7 +380,7 @@ class FirstSamplesIT {
                 .replaceAll(ADDRESSES, '"' + cluster.bootstrapServers() + '"')
                 .replaceAll("HealthMonitor monitor = .*;", "$0 testCluster.closeFirst(monitor);")
                 .replaceAll("CommandLifecycle\\.sshBuilder[^;]*;", "testNodes;");
-        assertThat(sample).as("a sample must reach only the test cluster").doesNotContainPattern(":909\\d\\b|Ssh");
+        assertThat(sample).as("a sample must reach only the test cluster").doesNotContainPattern(":909\\d\\b|[Ss]sh");
         Map<String, Object> given = new HashMap<>(Map.of(
                 "io.quorate.Quorate quorate",
                 quorate,

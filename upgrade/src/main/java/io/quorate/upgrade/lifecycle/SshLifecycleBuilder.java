@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds a {@link CommandLifecycle} that calls the script {@code quorate-node} through OpenSSH's {@code ssh}, which must be on the path.
  * It never prompts ({@code BatchMode=yes}), so the key must be usable without a passphrase or through an agent, and the host keys must
- * be known.
+ * be known. Every call is a login, unless you set {@code ControlMaster}, {@code ControlPath} and {@code ControlPersist}.
  *
  * <p>Not thread-safe.
  */

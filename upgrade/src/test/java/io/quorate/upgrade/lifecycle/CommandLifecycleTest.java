@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,26 @@ class CommandLifecycleTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void tellsAFailureOfSshFromOneOfTheCommand() {
+        CommandLifecycle lifecycle = CommandLifecycle.builder(Map.of(1, "here"))
+                .status("false")
+                .stop("true")
+                .start("true")
+                .install("sh", "-c", "exit 255")
+                .configure("false")
+                .metrics("false")
+                .build();
+
+        assertThatExceptionOfType(LifecycleException.class)
+                .isThrownBy(() -> lifecycle.install(FENCE, 1, VERSION))
+                .withCauseInstanceOf(ConnectException.class);
+        assertThatExceptionOfType(LifecycleException.class)
+                .isThrownBy(() -> lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a", "1")))
+                .withNoCause();
+        assertThat(lifecycle.metrics(1, "a:*", "Count").value()).isEmpty();
+    }
 
     @Test
     void readsWhatTheStatusCommandPrints() throws IOException {

@@ -62,6 +62,8 @@ class ReleasedScriptIT {
         lifecycle.start(FENCE, 1);
         NodeStatus running = lifecycle.status(1);
         assertThat(running.isRunning()).isTrue();
+        assertThat(lifecycle.javaVersion(1).value()).isEmpty();
+        assertThat(lifecycle.hostLimits(1).value().orElseThrow().obstacles()).isEmpty();
         assertThat(running.version()).contains(KafkaVersion.of("4.3.1"));
         assertThatExceptionOfType(FencedException.class)
                 .isThrownBy(() -> lifecycle.install(new Fence("old", 1), 1, KafkaVersion.of("4.3.0")));

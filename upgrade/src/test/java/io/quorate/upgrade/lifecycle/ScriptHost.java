@@ -27,6 +27,7 @@ final class ScriptHost {
         this.root = root;
         this.script = script.toAbsolutePath();
         program("bin/systemctl", "exit 1");
+        program("bin/journalctl", "exit 1");
         variables.putAll(Map.of(
                 "QUORATE_NODE_CONF", root + "/quorate-node.conf",
                 "PATH", root + "/bin:" + System.getenv("PATH"),
@@ -89,6 +90,10 @@ final class ScriptHost {
     }
 
     CommandLifecycle lifecycle() {
+        return commands().build();
+    }
+
+    CommandLifecycleBuilder commands() {
         String owner = "{runId}/{token}";
         return CommandLifecycle.builder(Map.of(1, "here"))
                 .status(command("status"))
@@ -102,7 +107,7 @@ final class ScriptHost {
                 .wipe(command("wipe", owner))
                 .serverLog(command("log"))
                 .metrics(command("metrics"))
-                .build();
+                .loggedErrors(command("errors"));
     }
 
     private String[] command(String... arguments) {

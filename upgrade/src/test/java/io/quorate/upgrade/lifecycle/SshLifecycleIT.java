@@ -74,6 +74,12 @@ class SshLifecycleIT {
                 assertThat(nodes.metric(1, "kafka.server:type=KafkaServer,name=BrokerState", "Value")
                                 .value())
                         .contains(3.0);
+                assertThat(nodes.metrics(1, "kafka.network:name=DeprecatedRequestsPerSec,*", "Count")
+                                .value())
+                        .as("JmxTool fails if no MBean matches")
+                        .contains(Map.of());
+                assertThat(nodes.javaVersion(1).value())
+                        .contains(Runtime.version().feature());
                 assertThat(nodes.status(1)).as("reading changes nothing").isEqualTo(before);
                 try (UpgradeExecution run = upgrades.start(plan)) {
                     run.await(SOON).throwIfFailed();

@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.lifecycle.ConfigProblem;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
@@ -42,6 +43,18 @@ class SurroundingsChecksTest {
 
     private static Map<Integer, HostFacts> hosts(HostFacts facts) {
         return Map.of(1, facts, 2, facts, 3, facts);
+    }
+
+    @Test
+    void onlyWarnsOfAnOldJavaThatTheNextStartMayNotUse() {
+        Observed<Integer> running = Observed.of(11, List.of(new Gap("Java", Gap.Kind.UNSUPPORTED, "a wrapper")));
+        UpgradeSurvey.Builder survey = healthy()
+                .survey(Era.KRAFT, "3.9.2")
+                .hosts(hosts(new HostFacts(running, Observed.present(List.of()), Observed.present(0.0))));
+
+        assertThat(finding(survey, UpgradeRequest.to(TARGET), PreflightCheck.JAVA)
+                        .describe())
+                .contains("WARNING", "runs Java 11");
     }
 
     @Test
