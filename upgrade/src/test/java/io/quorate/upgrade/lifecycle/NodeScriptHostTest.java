@@ -166,7 +166,7 @@ class NodeScriptHostTest {
     }
 
     private Path java(String version) throws IOException {
-        Path home = root.resolve("java-" + version);
+        Path home = root.resolve("java-" + version + "/jre");
         host.program(home + "/bin/java", "exit 1");
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
         return home;
