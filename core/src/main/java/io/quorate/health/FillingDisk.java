@@ -6,6 +6,7 @@ import io.quorate.internal.text.Text;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,7 +26,7 @@ final class FillingDisk {
     private final long excess;
 
     /** The sentences that the finding adds to its message and to its remedy. */
-    record Explanation(String contents, String goal) {}
+    record Explanation(String contents, String goal, Optional<String> tiered) {}
 
     FillingDisk(int nodeId, LogDir dir, Map<Integer, List<LogDir>> cluster, double usableWarning) {
         this.nodeId = nodeId;
@@ -35,8 +36,8 @@ final class FillingDisk {
         this.excess = -room(dir, 1 - usableWarning);
     }
 
-    Explanation explain() {
-        return new Explanation(contents(), goal());
+    Explanation explain(Optional<String> tiered) {
+        return new Explanation(contents(), goal(), tiered);
     }
 
     private String contents() {

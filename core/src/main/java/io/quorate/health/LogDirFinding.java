@@ -120,7 +120,11 @@ public sealed interface LogDirFinding extends HealthFinding {
         @Override
         public String remedy() {
             return fullest().map(FillingDisk.Explanation::goal).orElse("Plan ReassignmentGoal.relieveDisks.") + " "
-                    + DiskRemedies.FREE_SPACE;
+                    + DiskRemedies.FREE_SPACE
+                    + fullest()
+                            .flatMap(FillingDisk.Explanation::tiered)
+                            .map(text -> " " + text)
+                            .orElse("");
         }
 
         private Optional<FillingDisk.Explanation> fullest() {

@@ -3,6 +3,7 @@ package io.quorate.health;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
+import io.quorate.internal.DiskRemedies;
 import io.quorate.internal.PlannedSteps;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
 
 /** Judges the disks. */
 final class LogDirRules {
+    private final ClusterState state;
     private final HealthPolicy policy;
     private final Map<Integer, List<LogDir>> cluster;
     private final List<LogDirFinding.Place> failed = new ArrayList<>();
@@ -23,13 +25,14 @@ final class LogDirRules {
     private final Set<Integer> full = new TreeSet<>();
     private String problem = "";
 
-    private LogDirRules(Map<Integer, List<LogDir>> cluster, HealthPolicy policy) {
-        this.cluster = cluster;
+    private LogDirRules(ClusterState state, HealthPolicy policy) {
+        this.state = state;
+        this.cluster = state.logDirs().orElse(Map.of());
         this.policy = policy;
     }
 
     static LogDirRules of(ClusterState state, HealthPolicy policy) {
-        LogDirRules rules = new LogDirRules(state.logDirs().orElse(Map.of()), policy);
+        LogDirRules rules = new LogDirRules(state, policy);
         rules.cluster.forEach((nodeId, dirs) -> dirs.forEach(dir -> rules.add(nodeId, dir)));
         return rules;
     }
@@ -72,8 +75,9 @@ final class LogDirRules {
             fills.sort(Comparator.comparingDouble(LogDirFinding.Fill::usable));
             LogDir dir = Objects.requireNonNull(filling.get(fills.get(0)));
             FillingDisk fullest = new FillingDisk(fills.get(0).place().nodeId(), dir, cluster, policy.usableWarning());
+            var topics = filling.values().stream().flatMap(one -> one.topics().stream());
             findings.add(new LogDirFinding.Filling(
-                    PlannedSteps.withBasis(fills, fullest.explain()),
+                    PlannedSteps.withBasis(fills, fullest.explain(DiskRemedies.ofTiered(state, topics))),
                     full.isEmpty() ? HealthSeverity.WARNING : HealthSeverity.CRITICAL));
         }
         if (!cordoned.isEmpty()) {

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal;
 
+import io.quorate.cluster.ClusterState;
+import io.quorate.internal.text.Text;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** The remedies for full and failed disks, as sentences. They summarize {@code docs/on-call.md}, which a test follows. */
 public final class DiskRemedies {
     /** Follows the advice to start a broker: one that is down cannot report its disks. */
@@ -18,4 +24,17 @@ public final class DiskRemedies {
             + " volume, or shorten the retention of the largest topics.";
 
     private DiskRemedies() {}
+
+    /** Corrects the advice to shorten retention, if any of these topics is tiered. */
+    public static Optional<String> ofTiered(ClusterState state, Stream<String> topics) {
+        List<String> tiered = topics.filter(topic -> Tiering.isTiered(state, topic))
+                .distinct()
+                .sorted()
+                .toList();
+        return tiered.isEmpty()
+                ? Optional.empty()
+                : Optional.of("To shrink the replicas of tiered " + Text.named("topic", tiered)
+                        + ", lower local.retention.ms or local.retention.bytes, which loses nothing. A lower retention.ms or"
+                        + " retention.bytes deletes remote records first.");
+    }
 }

@@ -13,7 +13,7 @@ public final class InternalTopics {
 
     /** Kafka deletes their old records itself, or needs all of them. Brokers flag only the first as internal. */
     private static final Set<String> UNLIMITED =
-            Set.of("__share_group_state", "__remote_log_metadata", "__cluster_metadata");
+            Set.of("__share_group_state", Tiering.METADATA_TOPIC, "__cluster_metadata");
 
     private InternalTopics() {}
 

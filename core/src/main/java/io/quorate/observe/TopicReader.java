@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Tiering;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Replies;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class TopicReader {
 
     private static Topic topic(TopicDescription description) {
         Topic.Builder topic = Topic.builder(description.name()).id(description.topicId());
-        if (description.isInternal()) {
+        if (description.isInternal() || description.name().equals(Tiering.METADATA_TOPIC)) {
             topic.internal();
         }
         description.partitions().forEach(info -> topic.partition(partition(info)));

@@ -5,6 +5,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.Tiering;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
@@ -142,6 +143,11 @@ final class RemainingNode {
 
     List<String> warnings() {
         List<String> warnings = new ArrayList<>(shorterRetention());
+        if (former.isBroker() && Tiering.isEnabled(former.properties()) && !Tiering.isEnabled(properties)) {
+            warnings.add("The new files turn off tiered storage, which loses the records that are only remote. To keep"
+                    + " them, declare property(\"" + Tiering.BROKER_KEY
+                    + "\", \"true\") and the settings of its plugins.");
+        }
         if (former.isBroker() && former.rack().isEmpty() && after.rackChoices.containsKey(node.nodeId())) {
             warnings.add("Node " + node.nodeId() + " is not known to have a rack, and spreadOver puts it into "
                     + node.rack().orElseThrow() + ". If it stands elsewhere, declare the rack of each node.");

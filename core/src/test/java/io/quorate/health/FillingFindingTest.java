@@ -3,6 +3,8 @@ package io.quorate.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import java.util.HashMap;
@@ -17,6 +19,24 @@ class FillingFindingTest {
     private static final LogDir FULL =
             dir(8, Map.of("orders-0", 30, "orders-1", 20, "audit-0", 31, "b-0", 2, "a-0", 1));
     private static final LogDir EMPTY = dir(100, Map.of());
+
+    @Test
+    void onlyATieredTopicGetsTheLocalLimits() {
+        var tiered = new ConfigSet(Map.of(
+                "remote.storage.enable",
+                new ConfigValue("true", ConfigValue.Source.DYNAMIC_TOPIC),
+                "min.insync.replicas",
+                new ConfigValue("1", ConfigValue.Source.DYNAMIC_TOPIC)));
+        var state = Seen.healthy().toBuilder()
+                .logDirs(Observed.present(Map.of(1, List.of(FULL))))
+                .topicConfigs(Observed.present(Map.of("audit", tiered, "elsewhere", tiered)));
+        assertThat(Seen.check(state)
+                        .finding(LogDirFinding.Filling.class)
+                        .orElseThrow()
+                        .remedy())
+                .contains("tiered topic audit, lower local.retention.ms");
+        assertThat(finding(List.of(FULL), EMPTY).remedy()).doesNotContain("tiered");
+    }
 
     @Test
     void theFindingSaysWhatFillsTheFullestLogDir() {
@@ -65,7 +85,7 @@ class FillingFindingTest {
     @Test
     void theGoalEndsTheWarningOfAStricterPolicy() {
         assertThat(new FillingDisk(1, FULL, Map.of(2, List.of(EMPTY)), 0.3)
-                        .explain()
+                        .explain(Optional.empty())
                         .goal())
                 .contains("relieveDisks(0.65)");
     }

@@ -59,6 +59,16 @@ class ObservedPredecessorTest {
     }
 
     @Test
+    void droppingTieredStorageIsAWarning() {
+        String key = "remote.log.storage.system.enable";
+        ClusterTopology tiered = with(key, "true");
+        for (ClusterTopology before : List.of(tiered, running(declared, Map.of(key, "true"), Set.of()))) {
+            assertThat(declared.changeFrom(before).describe()).contains("turn off tiered storage");
+            assertThat(tiered.changeFrom(before).warnings()).isEmpty();
+        }
+    }
+
+    @Test
     void aLongerRetentionIsNeverDroppedSilently() {
         ClusterTopology live = running(declared, Map.of("log.retention.hours", "-1"), Set.of());
 

@@ -13,6 +13,7 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.Background;
 import io.quorate.internal.Durations;
+import io.quorate.internal.Tiering;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.observe.ClusterObserver;
@@ -112,9 +113,10 @@ public final class ClusterExport {
         LeaderCalls leaders = calls.leaders(state.topics().orElse(Map.of()).values());
         return recordTimes.isZero()
                 ? groups
-                : new CommittedRecords(leaders, time, recordTimes).in(groups, ids -> withGroups(state, ids::contains)
-                        .groups()
-                        .orElse(Map.of()));
+                : new CommittedRecords(leaders, time, recordTimes, topic -> Tiering.isTiered(state, topic))
+                        .in(
+                                groups,
+                                ids -> withGroups(state, ids::contains).groups().orElse(Map.of()));
     }
 
     /**

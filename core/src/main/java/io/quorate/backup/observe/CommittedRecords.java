@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -30,9 +31,9 @@ final class CommittedRecords {
     private final LogOffsets logs;
     private final RecordTimes times;
 
-    CommittedRecords(LeaderCalls leaders, Time time, Duration patience) {
+    CommittedRecords(LeaderCalls leaders, Time time, Duration patience, Predicate<String> isTiered) {
         this.logs = new LogOffsets(leaders);
-        this.times = new RecordTimes(logs, time, patience);
+        this.times = new RecordTimes(logs, time, patience, isTiered);
     }
 
     /** {@code again} reads the groups with the given ids once more. */

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -28,6 +29,7 @@ final class RecordTimes {
     private final LogOffsets logs;
     private final Time time;
     private final Duration patience;
+    private final Predicate<String> isTiered;
 
     /**
      * Makes one.
@@ -35,8 +37,10 @@ final class RecordTimes {
      * @param logs asks
      * @param time the clock
      * @param patience how long all searches together may take; what is not found by then is a gap
+     * @param isTiered whether a topic may have remote records
      */
-    RecordTimes(LogOffsets logs, Time time, Duration patience) {
+    RecordTimes(LogOffsets logs, Time time, Duration patience, Predicate<String> isTiered) {
+        this.isTiered = isTiered;
         this.logs = logs;
         this.time = time;
         this.patience = patience;
@@ -65,6 +69,12 @@ final class RecordTimes {
                 times.put(position, Observed.present(Optional.empty()));
             } else if (last.value().isEmpty()) {
                 times.put(position, Observed.unavailable(last.gaps().get(0)));
+            } else if (last.value().get().timestamp() < 0
+                    && range.start() < range.end()
+                    && isTiered.test(position.partition().topic())) {
+                // Kafka's highest timestamp covers only local segments. These records have outlived local retention.
+                var bound = new LogOffsets.Found(range.end() - 1, time.now().toEpochMilli());
+                open.put(position, new TimeSearch(Math.min(position.offset(), bound.offset()), bound));
             } else if (last.value().get().timestamp() < 0) {
                 times.put(position, Observed.present(Optional.empty()));
             } else if (position.offset() == range.end() && last.value().get().offset() < range.end()) {

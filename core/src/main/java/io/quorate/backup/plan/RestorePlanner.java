@@ -2,9 +2,13 @@
 package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.ConfigScope;
 import io.quorate.internal.Approval;
 import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.Tiering;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Decides what a restore does, in this order:
@@ -53,7 +57,8 @@ public final class RestorePlanner {
                     && (selection.isEmpty() || RestoreSelection.SECTIONS.contains(section))) {
                 ClusterBackup selected =
                         selection.map(only -> only.of(backup, section)).orElse(backup);
-                part(section, selected, target, options).decide(steps);
+                part(section, withoutRemoteLogMetadata(selected), target, options)
+                        .decide(steps);
             }
         }
         selection.ifPresent(any -> steps.keep("ACLs, quotas, and all that the restore does not name"));
@@ -65,6 +70,24 @@ public final class RestorePlanner {
     @FunctionalInterface
     private interface Part {
         void decide(Steps steps);
+    }
+
+    /** Earlier backups contain this topic. The target's brokers create their own, and lose track of segments if it gains partitions. */
+    private static ClusterBackup withoutRemoteLogMetadata(ClusterBackup backup) {
+        return !backup.topics().orElse(Map.of()).containsKey(Tiering.METADATA_TOPIC)
+                ? backup
+                : backup.toBuilder()
+                        .topics(backup.topics().map(RestorePlanner::otherTopics))
+                        .configs(
+                                ConfigScope.TOPIC,
+                                backup.configs(ConfigScope.TOPIC).map(RestorePlanner::otherTopics))
+                        .build();
+    }
+
+    private static <V> Map<String, V> otherTopics(Map<String, V> byTopic) {
+        Map<String, V> others = new TreeMap<>(byTopic);
+        others.remove(Tiering.METADATA_TOPIC);
+        return others;
     }
 
     private static Part part(

@@ -31,6 +31,7 @@ final class Call<K, V> {
     private boolean sequential;
     private boolean bootstraps;
     private boolean splittable;
+    private int queueLimit = Integer.MAX_VALUE;
     private Optional<Duration> trial = Optional.empty();
 
     /** Sends one batch, and returns the future of each key. */
@@ -120,6 +121,16 @@ final class Call<K, V> {
     Call<K, V> splittable() {
         splittable = true;
         return this;
+    }
+
+    /** Marks a read in which more keys than this can overflow a broker's queue, which it reports as an unknown server error. */
+    Call<K, V> mayOverflowAbove(int keys) {
+        queueLimit = keys;
+        return this;
+    }
+
+    int queueLimit() {
+        return queueLimit;
     }
 
     boolean isSplittable() {

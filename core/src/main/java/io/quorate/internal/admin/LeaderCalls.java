@@ -53,6 +53,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class LeaderCalls {
     private static final int MAX_PARTITIONS = 1000;
 
+    /** A Kafka 4 broker takes 110 look-ups by time in tiered logs at once by default, and consumers share that queue. */
+    private static final int MAX_REMOTE_LOOKUPS = 50;
+
     private final AdminCalls calls;
     private final Map<String, Reply<Layout>> topics = new HashMap<>();
 
@@ -84,6 +87,7 @@ public final class LeaderCalls {
                     return Call.converted(calls.admin().listOffsets(specs, options)::partitionResult, convert);
                 })
                 .maxKeys(MAX_PARTITIONS)
+                .mayOverflowAbove(MAX_REMOTE_LOOKUPS)
                 .needs(partition -> RequiredAcl.topic(AclOperation.DESCRIBE, partition.topic()));
     }
 

@@ -131,9 +131,31 @@ public final class Replies<K, V> {
                 send(slots, Collections.max(List.of(due.left(), timeout.dividedBy(4))));
             }
             awaitWithRetry(slots);
+            resendOverflow();
         }
         connection.ifPresent(own -> explainFailures(own.context));
         complete = true;
+    }
+
+    /** Repeats what a broker's queue may have rejected, one small batch at a time. A batch that fails entirely shows another cause. */
+    private void resendOverflow() {
+        int limit = call.queueLimit();
+        List<Slot> rejected = slots.size() <= limit
+                ? List.of()
+                : slots.stream()
+                        .filter(slot -> slot.failure != null
+                                && !slot.withheld
+                                && AdminErrors.isUnknownServerError(slot.failure))
+                        .toList();
+        for (int from = 0; from < rejected.size(); from += limit) {
+            List<Slot> batch = rejected.subList(from, Math.min(from + limit, rejected.size()));
+            batch.forEach(slot -> slot.failure = null);
+            dispatch(batch, timeout); // their brokers have just responded, so the guard need not run again
+            awaitWithRetry(batch);
+            if (batch.stream().allMatch(slot -> slot.failure != null)) {
+                return;
+            }
+        }
     }
 
     private void explainFailures(ClientContext context) {
@@ -200,8 +222,11 @@ public final class Replies<K, V> {
             slot.failure = guard.apply(slot.key).orElse(null);
             slot.withheld = slot.failure != null;
         }
-        for (List<Slot> batch :
-                call.batches(wanted.stream().filter(slot -> !slot.withheld).toList(), slot -> slot.key)) {
+        dispatch(wanted.stream().filter(slot -> !slot.withheld).toList(), rest);
+    }
+
+    private void dispatch(List<Slot> wanted, Duration rest) {
+        for (List<Slot> batch : call.batches(wanted, slot -> slot.key)) {
             if (deadline.hasPassed()) {
                 KafkaException late = deadline.exceeded("Could not send " + call.name());
                 batch.forEach(slot -> slot.failure = late);

@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.Tiering;
 import io.quorate.topic.ConfigRisk;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,11 +29,13 @@ import java.util.stream.Collectors;
  *
  * @param topic {@link InheritedConfigs#UNSEEN} stands for those that are hidden
  * @param isRead whether the topic's own configs are known
+ * @param isTiered whether they turn on tiered storage
  * @param key the topic config
  */
 public record InheritedChange(
         Topic topic,
         boolean isRead,
+        boolean isTiered,
         String key,
         Optional<ConfigValue> before,
         Optional<ConfigValue> after,
@@ -99,6 +102,7 @@ public record InheritedChange(
         return Optional.of(new InheritedChange(
                 topic,
                 own.isPresent(),
+                own.filter(Tiering::isTiered).isPresent(),
                 key,
                 Optional.ofNullable(from),
                 Optional.ofNullable(to),
@@ -115,16 +119,22 @@ public record InheritedChange(
      * Whether a change that risks data loss has a victim in a log that is not empty.
      *
      * @param oldest the time of its first record
-     * @param exceeds whether it is larger than so many bytes
+     * @param exceeds whether its local part is larger than so many bytes. No request tells the size of a remote part, so a tiered log
+     *     may exceed any limit.
      */
     public boolean losesRecords(Instant oldest, Instant now, LongPredicate exceeds) {
         Optional<Long> limit = numberAfter();
         if (key.equals("retention.ms") && limit.isPresent()) {
             return limit.get() >= 0 && oldest.toEpochMilli() < now.toEpochMilli() - limit.get();
         } else if (key.equals("retention.bytes") && limit.isPresent()) {
-            return limit.get() >= 0 && exceeds.test(limit.get());
+            return limit.get() >= 0 && (isTiered || exceeds.test(limit.get()));
         }
         return before.isPresent();
+    }
+
+    /** Whether it limits the size of a tiered log, which is unknown. */
+    public boolean limitsRemoteSize() {
+        return isTiered && key.equals("retention.bytes");
     }
 
     /** The new value, if it is a known number. */

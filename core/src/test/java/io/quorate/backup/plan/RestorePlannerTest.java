@@ -36,6 +36,24 @@ class RestorePlannerTest {
     private final SimulatedCluster target = new SimulatedCluster("one", 3);
 
     @Test
+    void leavesOutTheRemoteLogMetadataOfAnEarlierBackup() {
+        topic(source, List.of(List.of(1)), Map.of("retention.ms", "-1"));
+        ClusterBackup backup = source.backup();
+        ClusterBackup earlier = backup.toBuilder()
+                .topics(backup.topics().map(RestorePlannerTest::withMetadata))
+                .configs(ConfigScope.TOPIC, backup.configs(ConfigScope.TOPIC).map(RestorePlannerTest::withMetadata))
+                .build();
+
+        assertThat(target.plan(earlier, RestoreOptions.defaults()).steps())
+                .isEqualTo(plan(RestoreOptions.defaults()).steps());
+    }
+
+    private static <V> Map<String, V> withMetadata(Map<String, V> topics) {
+        V orders = topics.values().iterator().next();
+        return Map.of("orders", orders, "__remote_log_metadata", orders);
+    }
+
+    @Test
     void createsATopicThatIsMissingWithAsManyReplicasAndItsConfigs() {
         topic(source, List.of(List.of(1, 2, 3), List.of(2, 3, 1)), Map.of("retention.ms", "1000"));
 

@@ -18,6 +18,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,6 +50,37 @@ class AdminCallsTest {
                 return future;
             };
         });
+    }
+
+    @Test
+    void onlyWhatOverflowsAQueueIsRepeatedInSmallBatches() {
+        List<String> keys = List.of("a", "b", "c", "d", "e", "f");
+        assertThat(calls.read(keys, queueOf(6)).all()).hasSize(6);
+        assertThat(sent).containsExactly(keys);
+
+        sent.clear();
+        assertThat(calls.read(keys, queueOf(3)).all()).hasSize(6);
+        assertThat(sent).containsExactly(keys, List.of("d", "e"), List.of("f"));
+
+        sent.clear();
+        assertThat(calls.read(keys, queueOf(0)).failures()).hasSize(6);
+        assertThat(sent).containsExactly(keys, List.of("a", "b"));
+    }
+
+    private Call<String, String> queueOf(int capacity) {
+        return new Call<String, String>("Test", (batch, timeoutMs) -> {
+                    sent.add(batch);
+                    return key -> {
+                        KafkaFutureImpl<String> future = new KafkaFutureImpl<>();
+                        if (batch.indexOf(key) < capacity) {
+                            future.complete(key);
+                        } else {
+                            future.completeExceptionally(new UnknownServerException());
+                        }
+                        return future;
+                    };
+                })
+                .mayOverflowAbove(2);
     }
 
     @Test

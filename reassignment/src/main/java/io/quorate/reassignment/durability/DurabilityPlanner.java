@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ClaimWarning;
+import io.quorate.internal.DiskRemedies;
 import io.quorate.internal.StoredJson;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.PartitionMove;
@@ -172,6 +173,10 @@ public final class DurabilityPlanner {
         }
         KafkaBugWarnings.ofMoves(growth.steps().stream().flatMap(step -> step.moves().stream()), state)
                 .ifPresent(notes::add);
+        if (problems.stream().anyMatch(DurabilityProblem.NotEnoughDisk.class::isInstance)) {
+            DiskRemedies.ofTiered(state, state.topics().orElse(Map.of()).keySet().stream())
+                    .ifPresent(notes::add);
+        }
         // A broker that receives nothing still applies its min ISR.
         ReceiverRetention.ignoringDefaults(state, state::onlineBrokers).forEach(found -> notes.add(found.describe()));
         for (var found : ReceiverRetention.of(

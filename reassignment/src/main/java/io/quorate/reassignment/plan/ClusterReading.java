@@ -9,6 +9,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ClaimWarning;
+import io.quorate.internal.DiskRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
@@ -158,6 +159,10 @@ final class ClusterReading {
         if (problems.isEmpty()) {
             warnings.addAll(KafkaBugWarnings.of(plan, state));
             StrayReplicas.warning(plan.moves(), state).ifPresent(warnings::add);
+            DiskRemedies.ofTiered(state, state.topics().orElse(Map.of()).keySet().stream())
+                    .filter(any -> request.goal() instanceof ReassignmentGoal.RelieveDisks
+                            || CopyAdvice.advisesRetention(plan))
+                    .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.TIERED_STORAGE, text)));
             return elected.withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());

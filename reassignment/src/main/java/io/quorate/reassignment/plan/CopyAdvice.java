@@ -63,6 +63,10 @@ final class CopyAdvice {
                 .orElse(List.of(amount));
     }
 
+    static boolean advisesRetention(ReassignmentPlan plan) {
+        return new CopyAdvice(plan).throttle.describe().isPresent();
+    }
+
     private String topics(long copied) {
         return IntStream.range(0, byTopic.length)
                 .filter(topic -> byTopic[topic] > 0)

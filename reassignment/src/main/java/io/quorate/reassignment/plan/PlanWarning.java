@@ -43,8 +43,10 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         CLAIMED,
         /** The plan can trigger a bug that the Kafka release of some of its brokers may have. */
         KAFKA_BUG,
-        /** A receiving broker keeps fewer records than the current leader, or accepts only smaller records. */
-        RECEIVER_SETTINGS
+        /** A receiving broker keeps fewer records than the current leader, accepts only smaller records, or lacks tiered storage. */
+        RECEIVER_SETTINGS,
+        /** The advice to reduce retention does not apply to tiered topics. */
+        TIERED_STORAGE
     }
 
     /** {@return {@code WARNING}: it does not block the plan} */

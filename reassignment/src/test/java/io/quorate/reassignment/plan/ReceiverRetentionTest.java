@@ -91,6 +91,42 @@ class ReceiverRetentionTest {
     }
 
     @Test
+    void theLocalSizeOfATieredLogProvesNothing() {
+        set(2, "log.retention.bytes=1000");
+        tierTheTopic();
+        assertFinds(plan(REPLACE), 1, 0);
+    }
+
+    @Test
+    void warnsOfAReceiverWithoutTieringOnlyForATieredTopic() {
+        set(1, "remote.log.storage.system.enable=true");
+        assertFinds(plan(REPLACE), 0, 0);
+        tierTheTopic();
+        assertFinds(plan(REPLACE), 0, 1);
+        set(2, "remote.log.storage.system.enable=true");
+        assertFinds(plan(REPLACE), 0, 0);
+    }
+
+    @Test
+    void theAdviceToReduceRetentionIsCorrectedForATieredTopic() {
+        tierTheTopic();
+        assertThat(plan(REPLACE).describe()).doesNotContain("retention");
+        state = States.withSize(state, AUDIT, 1, 30L << 30);
+        assertThat(plan(REPLACE).describe()).contains("reduce retention", "lower local.retention.ms");
+    }
+
+    private void tierTheTopic() {
+        var tiered = new ConfigSet(Map.of(
+                "remote.storage.enable",
+                new ConfigValue("true", ConfigValue.Source.DYNAMIC_TOPIC),
+                "min.insync.replicas",
+                new ConfigValue("1", ConfigValue.Source.DYNAMIC_TOPIC)));
+        state = state.toBuilder()
+                .topicConfigs(Observed.present(Map.of("audit", tiered)))
+                .build();
+    }
+
+    @Test
     void warnsOfAReceiverThatAcceptsOnlySmallerRecords() {
         set(2, "message.max.bytes=2000000");
         assertFinds(plan(REPLACE), 0, 0);

@@ -12,6 +12,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.Tiering;
 import io.quorate.internal.config.InheritedChange;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
@@ -58,6 +59,7 @@ final class SettingRisks {
         settings.brokers().forEach((node, broker) -> {
             Changes.keys(settings.change(node)).forEach(key -> own(node, broker, key));
             logDirs(node, broker);
+            tiering(node, broker);
         });
     }
 
@@ -95,7 +97,10 @@ final class SettingRisks {
             return;
         }
         String text = "topics inherit " + change.key() + "=" + text(change.after()) + " instead of "
-                + text(change.before()) + ": " + risk.warning().orElse(risk.reason());
+                + text(change.before()) + ": " + risk.warning().orElse(risk.reason())
+                + (change.limitsRemoteSize()
+                        ? ", including remote records, whose size is unknown (log.local.retention.bytes loses nothing)"
+                        : "");
         if (risk.risk() == Risk.DATA_LOSS && losesRecords(change)) {
             add(onlyCompactsInternalState(change) ? others : losses, text, change);
         } else if (risk.risk() == Risk.DATA_LOSS
@@ -160,8 +165,20 @@ final class SettingRisks {
                 .filter(oldest -> change.losesRecords(
                         oldest,
                         state.observedAt(),
-                        bytes -> change.isOfUnseenTopics() || mayExceed(change.topic(), bytes)))
+                        bytes -> change.isOfUnseenTopics()
+                                || mayBeTiered(change.topic())
+                                || mayExceed(change.topic(), bytes)))
                 .isPresent();
+    }
+
+    private boolean mayBeTiered(Topic topic) {
+        return state.topicConfigs().orElse(Map.of()).containsKey(topic.name())
+                ? Tiering.isTiered(state, topic.name())
+                : usesTiering();
+    }
+
+    private boolean usesTiering() {
+        return settings.brokers().values().stream().anyMatch(broker -> Tiering.isEnabled(broker.before()));
     }
 
     private boolean mayExceed(Topic topic, long bytes) {
@@ -202,6 +219,34 @@ final class SettingRisks {
         if (!stays && BrokerKeys.isKnownToAnyRelease(key)) {
             ConfigRisk.ofBroker(key, from, to)
                     .forEach(risk -> ofBrokers.add(key + ": " + risk.warning().orElse(risk.reason())));
+        }
+    }
+
+    /** Without tiered storage, a log starts at its first local record. When it is turned on again, all before that is deleted. */
+    private void tiering(int node, RestartedSettings.Broker broker) {
+        if (!Changes.keys(settings.change(node)).contains(Tiering.BROKER_KEY)) {
+            return;
+        }
+        boolean wasEnabled = broker.isRead() ? Tiering.isEnabled(broker.before()) : usesTiering();
+        if (Tiering.isEnabled(broker.after())) {
+            if (!wasEnabled) {
+                ofBrokers.add(
+                        "a rollback turns tiered storage off, and loses the records that are only remote by then");
+            }
+        } else if (wasEnabled || !broker.isRead()) {
+            String text = "without " + Tiering.BROKER_KEY + "=true, records that exist only in remote storage are lost";
+            // A variable may stand for true.
+            var sentences = settings.isJudgeable(node, Tiering.BROKER_KEY) ? losses : others;
+            Stream.concat(
+                            state.topics().orElse(Map.of()).values().stream()
+                                    .filter(this::mayBeTiered)
+                                    .filter(topic -> InheritedConfigs.hosts(topic, Set.of(node))
+                                            .contains(node))
+                                    .map(Topic::name),
+                            InheritedConfigs.unseen(state).filter(gap -> wasEnabled).map(gap -> HIDDEN_TOPICS).stream())
+                    .forEach(topic -> sentences
+                            .computeIfAbsent(text, any -> new TreeSet<>())
+                            .add(topic));
         }
     }
 

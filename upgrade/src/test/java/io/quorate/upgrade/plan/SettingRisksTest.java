@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Gap;
@@ -120,6 +121,41 @@ class SettingRisksTest {
         settings.put("log.retention.ms", List.of(new ConfigValue("2592000000", Source.STATIC_BROKER)));
         assertThat(blocking(plan(UpgradeRequest.restart().change(ConfigChange.unsetting("log.retention.ms")))))
                 .isEqualTo(resets ? List.of(PreflightCheck.DATA_LOSS) : List.of());
+    }
+
+    @Test
+    void remoteRecordsNeedConsentToASizeLimitAndToTheEndOfTiering() {
+        String key = "remote.log.storage.system.enable";
+        settings.put(key, List.of(new ConfigValue("true", Source.STATIC_BROKER)));
+        var harmful = List.of(
+                setting("log.retention.bytes", "5000"),
+                setting(key, "false"),
+                UpgradeRequest.restart().change(ConfigChange.of(Map.of(), Set.of(key))));
+        harmful.forEach(request -> assertThat(blocking(plan(request))).isEmpty());
+
+        state = builder -> builder.topicConfigs(Observed.present(Map.of()));
+        harmful.forEach(request -> assertThat(blocking(plan(request))).contains(PreflightCheck.DATA_LOSS));
+
+        var tiered = new ConfigSet(Map.of(
+                "remote.storage.enable",
+                new ConfigValue("true", ConfigValue.Source.DYNAMIC_TOPIC),
+                "min.insync.replicas",
+                new ConfigValue("1", ConfigValue.Source.DYNAMIC_TOPIC)));
+        state = builder -> builder.topicConfigs(Observed.present(Map.of("orders", tiered, "empty", tiered)));
+        for (UpgradeRequest.Builder request : harmful) {
+            assertThat(blocking(plan(request))).containsExactly(PreflightCheck.DATA_LOSS);
+            assertThat(blocking(plan(request.override(PreflightCheck.DATA_LOSS, "agreed"))))
+                    .isEmpty();
+        }
+        assertThat(blocking(plan(setting("log.local.retention.bytes", "1")))).isEmpty();
+        assertThat(blocking(plan(setting("log.local.retention.ms", "1")))).isEmpty();
+        assertThat(blocking(plan(setting(key, "TRUE")))).isEmpty();
+    }
+
+    @Test
+    void turningTieringOnWarnsOfItsRollback() {
+        assertThat(plan(setting("remote.log.storage.system.enable", "true")).describe())
+                .contains("Preflight: passed", "a rollback turns tiered storage off");
     }
 
     @Test

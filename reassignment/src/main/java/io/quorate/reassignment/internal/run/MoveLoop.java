@@ -434,8 +434,11 @@ public final class MoveLoop {
                 .limit(5)
                 .forEach(move -> missing.add(move.name() + " is being reassigned to "
                         + move.reassignment().target()));
-        if (inFlight.stream()
-                .anyMatch(move -> brokers.failedDisks().obstacle(move).isEmpty())) {
+        List<String> untiered = context.receivers().lackingTiering(inFlight);
+        missing.addAll(untiered);
+        if (untiered.isEmpty()
+                && inFlight.stream()
+                        .anyMatch(move -> brokers.failedDisks().obstacle(move).isEmpty())) {
             missing.add(LostBroker.CORRUPT_SOURCE);
         }
         missing.addAll(holding);

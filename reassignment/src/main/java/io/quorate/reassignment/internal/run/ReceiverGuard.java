@@ -4,10 +4,13 @@ package io.quorate.reassignment.internal.run;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.Tiering;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
+import io.quorate.reassignment.plan.internal.retention.ReceiverTiering;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -88,6 +92,19 @@ public final class ReceiverGuard {
         if (!refusals.isEmpty()) {
             throw new HaltException("checking the retention of brokers", refusals);
         }
+    }
+
+    /** Names the receivers that lack tiered storage, among the brokers that were read before copies started. */
+    List<String> lackingTiering(List<ObservedMove> inFlight) {
+        Map<Integer, BrokerSettings> known = new HashMap<>();
+        brokers.forEach((node, settings) -> settings.ifPresent(found -> known.put(node, found)));
+        Stream<Handover> copies = inFlight.stream().flatMap(move -> move.reassignment().adding().stream()
+                .map(node -> new Handover(move.name(), move.partition().leader(), node, -1)));
+        Predicate<String> isTiered = topic -> read(topics, Set.of(topic), gateway::topicConfigs).values().stream()
+                .anyMatch(configs -> Tiering.isTiered(configs.values()));
+        return ReceiverTiering.of(known, () -> copies, isTiered).stream()
+                .map(ReceiverRetention.Difference::describe)
+                .toList();
     }
 
     private List<String> refusals(ClusterState state, List<Handover> handovers) {

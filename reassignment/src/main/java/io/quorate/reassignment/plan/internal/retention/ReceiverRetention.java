@@ -11,6 +11,7 @@ import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.IgnoredDefaults;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.RetentionReset;
+import io.quorate.internal.Tiering;
 import io.quorate.internal.config.InheritedChange;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -107,10 +108,13 @@ public final class ReceiverRetention {
             Set<Integer> allowed,
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
         var brokers = new ReceiverRetention(BrokerSettings.byBroker(state), allowed);
-        return brokers.isUniform()
-                ? List.of()
-                : brokers.judge(
-                        state, handovers.get(), topics -> state.topicConfigs().orElse(Map.of()), oldestRecords);
+        List<Difference> found = new ArrayList<>(
+                ReceiverTiering.of(brokers.brokers, handovers, topic -> Tiering.isTiered(state, topic)));
+        if (!brokers.isUniform()) {
+            found.addAll(brokers.judge(
+                    state, handovers.get(), topics -> state.topicConfigs().orElse(Map.of()), oldestRecords));
+        }
+        return found;
     }
 
     /** Warns of the receivers that do not use the cluster's dynamic defaults. The supplier is called only if any broker does not. */

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigValue;
+import java.util.Map;
+import java.util.Optional;
+
+/** Tells which topics and brokers use tiered storage, from configs that were already read. */
+public final class Tiering {
+    public static final String BROKER_KEY = "remote.log.storage.system.enable";
+
+    /** Brokers do not flag it as internal. */
+    public static final String METADATA_TOPIC = "__remote_log_metadata";
+
+    private Tiering() {}
+
+    /** False if the topic's configs were not read. */
+    public static boolean isTiered(ClusterState state, String topic) {
+        var configs = state.topicConfigs().orElse(Map.of()).get(topic);
+        return configs != null && isTiered(configs.values());
+    }
+
+    public static boolean isTiered(Map<String, ConfigValue> topicConfigs) {
+        return isTrue(Optional.ofNullable(topicConfigs.get("remote.storage.enable")));
+    }
+
+    public static boolean isEnabled(BrokerSettings broker) {
+        return isTrue(broker.strongest(BROKER_KEY));
+    }
+
+    public static boolean isEnabled(Map<String, String> brokerProperties) {
+        return Boolean.parseBoolean(
+                brokerProperties.getOrDefault(BROKER_KEY, "").strip());
+    }
+
+    private static boolean isTrue(Optional<ConfigValue> config) {
+        return config.filter(found -> Boolean.parseBoolean(found.value().strip()))
+                .isPresent();
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.plan.internal.retention;
+
+import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.Tiering;
+import io.quorate.internal.text.Text;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds the brokers that get a tiered topic but lack tiered storage. It only warns, because a log that is all local can be copied. */
+public final class ReceiverTiering {
+    private ReceiverTiering() {}
+
+    /** Reads the handovers only if the brokers differ. A broker whose configs were not read is not judged. */
+    public static List<ReceiverRetention.Difference> of(
+            Map<Integer, BrokerSettings> brokers, Supplier<Stream<Handover>> handovers, Predicate<String> isTiered) {
+        Map<Integer, BrokerSettings> lacking = new TreeMap<>(brokers);
+        if (!lacking.values().removeIf(Tiering::isEnabled) || lacking.isEmpty()) {
+            return List.of();
+        }
+        Map<Integer, Set<String>> topics = new TreeMap<>();
+        handovers
+                .get()
+                .filter(one -> lacking.containsKey(one.receiver())
+                        && isTiered.test(one.partition().topic()))
+                .forEach(one -> topics.computeIfAbsent(one.receiver(), any -> new TreeSet<>())
+                        .add(one.partition().topic()));
+        return topics.entrySet().stream()
+                .map(broker -> new ReceiverRetention.Difference(
+                        broker.getKey(),
+                        "it lacks tiered storage, so a copy of " + Text.named("topic", broker.getValue())
+                                + " stalls if any record is only remote. Set " + Tiering.BROKER_KEY
+                                + "=true and the settings of the plugins in its file, and restart it.",
+                        false))
+                .toList();
+    }
+}
