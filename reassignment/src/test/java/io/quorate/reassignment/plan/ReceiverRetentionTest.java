@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -111,7 +113,11 @@ class ReceiverRetentionTest {
     void theAdviceToReduceRetentionIsCorrectedForATieredTopic() {
         tierTheTopic();
         assertThat(plan(REPLACE).describe()).doesNotContain("retention");
-        state = States.withSize(state, AUDIT, 1, 30L << 30);
+        var dir = new LogDir("/data", Optional.empty(), Optional.empty(), Map.of(AUDIT, 30L << 30));
+        var empty = new LogDir("/data", Optional.empty(), Optional.empty(), Map.of());
+        state = state.toBuilder()
+                .logDirs(Observed.present(Map.of(1, List.of(dir), 2, List.of(empty), 3, List.of(dir))))
+                .build();
         assertThat(plan(REPLACE).describe()).contains("reduce retention", "lower local.retention.ms");
     }
 
