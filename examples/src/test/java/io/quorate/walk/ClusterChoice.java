@@ -19,8 +19,10 @@ import java.util.SplittableRandom;
  *
  * @param retentionHours in the file of {@link #LATE_BROKER}; the other brokers have 720
  * @param upgradeAt the step, counted from 1, at which an upgrade is first due
+ * @param tiered whether it has tiered storage, and a topic with records that are only remote
  */
-record ClusterChoice(KafkaRelease release, int retentionHours, boolean smallDisks, boolean claims, int upgradeAt) {
+record ClusterChoice(
+        KafkaRelease release, int retentionHours, boolean smallDisks, boolean claims, int upgradeAt, boolean tiered) {
     /** It has no old records at first, as if it had been added later. */
     static final int LATE_BROKER = 4;
 
@@ -29,17 +31,27 @@ record ClusterChoice(KafkaRelease release, int retentionHours, boolean smallDisk
 
     static ClusterChoice of(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
+        KafkaRelease release = KafkaRelease.of(RELEASES.get(Math.floorMod(seed, RELEASES.size())));
         return new ClusterChoice(
-                KafkaRelease.of(RELEASES.get(Math.floorMod(seed, RELEASES.size()))),
+                release,
                 // Kafka's default of 168 hours deletes the old records.
                 List.of(720, 720, 720, 900, 168, 168).get(random.nextInt(6)),
                 seed % 3 == 0 && SmallDisks.canMount(),
                 seed % 2 == 0,
-                random.nextInt(10, 36));
+                random.nextInt(10, 36),
+                seed % 5 == 0 && release.isAtLeast(3, 9));
     }
 
+    /** Turns tiered storage off, which that release may lack. */
     ClusterChoice withRelease(String other) {
-        return new ClusterChoice(KafkaRelease.of(other), retentionHours, smallDisks, claims, upgradeAt);
+        return new ClusterChoice(KafkaRelease.of(other), retentionHours, smallDisks, claims, upgradeAt, false);
+    }
+
+    ClusterChoice withTiering() {
+        if (!release.isAtLeast(3, 9)) {
+            throw new IllegalArgumentException("Tiered storage needs Kafka 3.9, found " + release);
+        }
+        return new ClusterChoice(release, retentionHours, smallDisks, claims, upgradeAt, true);
     }
 
     /** Earlier releases of KRaft do not support several log dirs in production. */
@@ -99,7 +111,7 @@ record ClusterChoice(KafkaRelease release, int retentionHours, boolean smallDisk
     public String toString() {
         return "Kafka " + release + (zooKeeper() ? " with ZooKeeper" : " with KRaft")
                 + (smallDisks ? ", small disks" : "")
-                + (claims ? ", claims" : "")
+                + (tiered ? ", tiered storage" : "") + (claims ? ", claims" : "")
                 + (retentionHours == 720 ? "" : ", log.retention.hours=" + retentionHours + " on broker " + LATE_BROKER)
                 + after(release)
                         .map(next -> ", upgrade to " + next + " at step " + upgradeAt)

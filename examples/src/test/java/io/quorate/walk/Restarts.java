@@ -16,6 +16,7 @@ import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.walk.Operation.Run;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -47,10 +48,11 @@ final class Restarts {
     Operation<?> anyRestart(Queue<Function<Restarts, Operation<?>>> next) {
         int node = step.any(World.BROKERS);
         if (step.random.nextInt(4) == 0) {
+            var loss = world.choice.tiered() && step.random.nextBoolean()
+                    ? Map.entry("remote.log.storage.system.enable", "false")
+                    : Map.entry("log.retention.ms", "1");
             var operation = restart(
-                    "restart with a retention of 1 ms",
-                    request(World.BROKERS, "log.retention.ms", "1"),
-                    Upgrades::start);
+                    "restart with " + loss, request(World.BROKERS, loss.getKey(), loss.getValue()), Upgrades::start);
             operation.harmful = true;
             return operation;
         }

@@ -33,7 +33,7 @@ import org.apache.kafka.common.TopicPartition;
 /** The rules of docs/reliability.md. What the cluster is like, they learn from Kafka's own clients alone. */
 final class Rules {
     private static final String NO_LOSS =
-            "1. No acknowledged record, however old, and no commit is lost without consent";
+            "1. No acknowledged record, however old or remote, and no commit is lost without consent";
     private static final String SURVIVAL = "7. No broker or log dir dies of what Quorate asked for";
     private static final String THROTTLE = ".*(throttled|log.dirs.io).*";
     private static final TopicPartition CLAIMS = new TopicPartition("__quorate_claims", 0);

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.producer.Producer;
 
 /**
- * A seeded walk through the life of a cluster in use: {@code Walk SEED STEPS [RELEASE]}. Each step is one or two {@link Operations} under
+ * A seeded walk through the life of a cluster in use: {@code Walk SEED STEPS [RELEASE [tiered]]}. Each step is one or two {@link Operations} under
  * {@link Events}, judged by the {@link Rules}. The seed also makes the {@link ClusterChoice}.
  *
  * <p>The seed fixes the choices, but not Kafka's timing or placement, so a broken rule is reported with the story of the steps.
@@ -53,16 +53,13 @@ public final class Walk {
     }
 
     public static void main(String[] args) throws Exception {
-        if (args.length < 2 || args.length > 3) {
-            throw new IllegalArgumentException("Expected the arguments SEED STEPS [RELEASE]");
+        if (args.length < 2 || args.length > 4 || (args.length == 4 && !args[3].equals("tiered"))) {
+            throw new IllegalArgumentException("Expected the arguments SEED STEPS [RELEASE [tiered]]");
         }
         long seed = Long.parseLong(args[0]);
-        ClusterChoice choice = ClusterChoice.of(seed);
+        ClusterChoice choice = args.length > 2 ? ClusterChoice.of(seed).withRelease(args[2]) : ClusterChoice.of(seed);
         int steps = run(
-                seed,
-                args.length == 3 ? choice.withRelease(args[2]) : choice,
-                Integer.parseInt(args[1]),
-                Duration.ofDays(1));
+                seed, args.length == 4 ? choice.withTiering() : choice, Integer.parseInt(args[1]), Duration.ofDays(1));
         System.out.println("No rule broke in " + steps + " steps of seed " + args[0]);
     }
 

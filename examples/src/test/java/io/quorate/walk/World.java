@@ -9,6 +9,7 @@ import io.quorate.fixture.ClusterInUse;
 import io.quorate.fixture.SmallDisks;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaRelease;
+import io.quorate.tiered.RemoteStore;
 import java.io.File;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -85,11 +86,22 @@ final class World implements AutoCloseable {
                         .forEach(disk -> disks.put(disk.path().toString(), disk));
             }
         }
-        inUse = ClusterInUse.start(choice.builder().directory(files.directory()), List.of(1, 2, 3));
+        var builder = choice.builder().directory(files.directory());
+        if (choice.tiered()) {
+            RemoteStore.properties(files.directory().resolve("remote"), release.toString(), 3)
+                    .forEach(builder::property);
+        }
+        inUse = ClusterInUse.start(builder, List.of(1, 2, 3));
         cluster = inUse.cluster();
         Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
         settings.put("request.timeout.ms", 5000);
         admin = Admin.create(settings);
+        if (choice.tiered()) {
+            // Rule 1 reads these remote records after every step, and the local ones that follow them.
+            for (TopicPartition partition : RemoteStore.fill(cluster, new NewTopic("tiered", 3, (short) 3), 3)) {
+                acknowledged.put(partition, new ConcurrentHashMap<>(Map.of(0L, 0L, 1L, 1L, 2L, 2L)));
+            }
+        }
     }
 
     String newName() {
