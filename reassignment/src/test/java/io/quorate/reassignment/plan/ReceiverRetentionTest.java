@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,46 @@ class ReceiverRetentionTest {
         state = state.toBuilder().brokerConfigs(Observed.present(brokers)).build();
 
         assertFinds(plan(REPLACE), problems, warnings);
+    }
+
+    @Test
+    void theLocalSizeOfATieredLogProvesNothing() {
+        set(2, "log.retention.bytes=1000");
+        tierTheTopic();
+        assertFinds(plan(REPLACE), 1, 0);
+    }
+
+    @Test
+    void warnsOfAReceiverWithoutTieringOnlyForATieredTopic() {
+        set(1, "remote.log.storage.system.enable=true");
+        assertFinds(plan(REPLACE), 0, 0);
+        tierTheTopic();
+        assertFinds(plan(REPLACE), 0, 1);
+        set(2, "remote.log.storage.system.enable=true");
+        assertFinds(plan(REPLACE), 0, 0);
+    }
+
+    @Test
+    void theAdviceToReduceRetentionIsCorrectedForATieredTopic() {
+        tierTheTopic();
+        assertThat(plan(REPLACE).describe()).doesNotContain("retention");
+        var dir = new LogDir("/data", Optional.empty(), Optional.empty(), Map.of(AUDIT, 30L << 30));
+        var empty = new LogDir("/data", Optional.empty(), Optional.empty(), Map.of());
+        state = state.toBuilder()
+                .logDirs(Observed.present(Map.of(1, List.of(dir), 2, List.of(empty), 3, List.of(dir))))
+                .build();
+        assertThat(plan(REPLACE).describe()).contains("reduce retention", "lower local.retention.ms");
+    }
+
+    private void tierTheTopic() {
+        var tiered = new ConfigSet(Map.of(
+                "remote.storage.enable",
+                new ConfigValue("true", ConfigValue.Source.DYNAMIC_TOPIC),
+                "min.insync.replicas",
+                new ConfigValue("1", ConfigValue.Source.DYNAMIC_TOPIC)));
+        state = state.toBuilder()
+                .topicConfigs(Observed.present(Map.of("audit", tiered)))
+                .build();
     }
 
     @Test
