@@ -43,8 +43,8 @@ import org.apache.kafka.clients.admin.Admin;
  * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).requireSuccess();     // feature levels; cannot be rolled back
  * }</pre>
  *
- * <p>If the process dies, run the program again with the same journal: it continues from the state of the cluster. A call whose part is
- * already complete returns that outcome and changes nothing.
+ * <p>If the process dies, run the program again with the same journal: it continues from the state of the cluster. If you repeat a start,
+ * finalization or rollback that is already complete, the call returns its outcome and changes nothing.
  *
  * <p>Immutable and thread-safe: methods such as {@link #listener} return a modified copy.
  */
@@ -87,11 +87,11 @@ public final class Upgrades {
     /**
      * Reads the Kafka release of each broker, such as 4.3.x: the protocol does not reveal the patch number. Changes nothing.
      *
-     * <p>A kafka-clients release that cannot address a single broker needs a direct connection. If that is over TLS, use {@link
-     * UpgradeObserver#observeBrokerVersions} with {@link UpgradeObserver.Builder#sockets}.
+     * <p>If your kafka-clients release cannot send a request to one specific broker, this method connects to each broker directly. If those
+     * connections need TLS, use {@link UpgradeObserver#observeBrokerVersions} with {@link UpgradeObserver.Builder#sockets}.
      *
      * @param quorate the cluster
-     * @return the releases by broker id, in order; an unknown one has the reason as its evidence
+     * @return the releases by broker id, in order; if a release is unknown, its {@link DetectedVersion#evidence()} gives the reason
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public static Map<Integer, DetectedVersion> brokerVersions(Quorate quorate) {
@@ -109,7 +109,7 @@ public final class Upgrades {
     }
 
     /**
-     * Makes a run wait for {@link UpgradeExecution#approve()} after the first node of each role.
+     * Makes a run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role.
      *
      * @return a copy with this setting
      */
@@ -118,7 +118,8 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how long the first node of each role runs before the others are restarted. If not set, that depends on the risk of the roll.
+     * Sets how long the first node of each role runs before the others are restarted. The default depends on the kind of change; see
+     * {@link RollingUpgradeCoordinator.Builder#canarySoak}.
      *
      * @param value zero or a positive duration
      * @return a copy with this setting
@@ -148,9 +149,9 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how plans and migrations connect to controllers that listen with TLS. If not set, with plain sockets.
+     * Sets how plans and migrations connect to controllers that listen with TLS. The default is plain sockets.
      *
-     * @param value from {@link io.quorate.observe.ClientSockets#of}
+     * @param value a socket factory from {@link io.quorate.observe.ClientSockets#of}
      * @return a copy with this setting
      */
     public Upgrades sockets(SocketFactory value) {
@@ -193,8 +194,8 @@ public final class Upgrades {
     }
 
     /**
-     * Starts or resumes the part that can be rolled back: each node is stopped, updated and started in turn. A plan with corrected
-     * settings takes over a blocked run.
+     * Starts or resumes the part that can be rolled back: each node is stopped, updated and started in turn. If a run is blocked, you can
+     * continue it by starting a plan with corrected settings.
      *
      * @param plan the plan to run
      * @return the run, which continues in a background thread
@@ -211,8 +212,8 @@ public final class Upgrades {
      *
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if {@link #start} has not finished, the plan is a restart, or it is not
-     *     executable and no run of it has begun; nothing was changed
+     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if {@link #start} has not finished, if the plan is a restart, or if the
+     *     plan is not executable and no run of it has begun; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
     public UpgradeExecution finalizeUpgrade(UpgradePlan plan) {
@@ -232,7 +233,8 @@ public final class Upgrades {
     }
 
     /**
-     * Resumes the unfinished call from the journal alone, as {@link #resume(Map)} does without secrets.
+     * Resumes the start, finalization or rollback that the journal records as unfinished. This is the same as calling {@link #resume(Map)}
+     * with no secrets.
      *
      * @return the run; empty if there is none
      */
@@ -241,21 +243,22 @@ public final class Upgrades {
     }
 
     /**
-     * Resumes the start, finalization or rollback that the journal records as unfinished, using the stored plan. That includes a run that
-     * was blocked or aborted, so a standby should check {@link #status()} first. It never begins a finalization.
+     * Resumes the start, finalization or rollback that the journal records as unfinished, using the stored plan. It also resumes a run that
+     * was blocked or aborted, so a standby process should check {@link #status()} first. This method never begins a new finalization.
      *
      * @param secrets the secrets of the plan's config changes, which the journal does not store
      * @return the run, with the same id; empty if there is none
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if a secret is missing, or an earlier release began the run. For a
-     *     missing secret, it first starts the nodes that the run had stopped, unless their update was interrupted or has failed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if its process is alive
+     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if a secret is missing, or if the run was begun by an earlier Quorate
+     *     release that did not store the plan. If a secret is missing, this method first starts the nodes that the run had stopped, except
+     *     for nodes whose update was interrupted or has failed
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */
     public Optional<UpgradeExecution> resume(Map<String, String> secrets) {
         return coordinator().resume(secrets);
     }
 
     /**
-     * Returns the status of the cluster's latest run, also while another process runs it. Changes nothing.
+     * Returns the status of the cluster's latest run, even while another process is executing that run. Changes nothing.
      *
      * @return empty if the journal has no run
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -270,7 +273,7 @@ public final class Upgrades {
      *
      * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if a process is running it; abort that first
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if a process is still executing the run; abort the run first
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     @CanIgnoreReturnValue
@@ -281,8 +284,8 @@ public final class Upgrades {
     /**
      * Returns the migration of this cluster from ZooKeeper to KRaft, with the same lifecycle, journal and settings. Changes nothing.
      *
-     * @param request the new controllers, which the lifecycle must know too
-     * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each one
+     * @param request the new controllers, which the lifecycle must also be able to manage
+     * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
      * @param zooKeeper the brokers' ZooKeeper, with their chroot
      * @return the migration, ready to be planned
      */

@@ -34,7 +34,7 @@ public final class RollingRestart {
      * @param request the restart request, from {@link UpgradeRequest#restart()}
      * @return the run, which continues in a background thread
      * @throws IllegalArgumentException if the request has a target release
-     * @throws UpgradeRefusedException if its preflight failed, or another run is not finished; nothing was changed
+     * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is not finished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution start(UpgradeSurvey survey, UpgradeRequest request) {

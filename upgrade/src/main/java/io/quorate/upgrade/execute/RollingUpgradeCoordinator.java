@@ -40,14 +40,15 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <ol>
- *   <li>{@link #start} restarts the nodes, wave by wave. A node is stopped only when several consecutive polls agree that it is safe and
- *       the previous node has rejoined every ISR. This part can be rolled back.
+ * <li>{@link #start} restarts the nodes, one group (wave) at a time. A node is stopped only when several consecutive polls agree that it is
+ *     safe and the previous node has rejoined every ISR. This part can be rolled back.
  *   <li>{@link #finalizeUpgrade} is a separate call, because it may be irreversible.
  *   <li>{@link #rollBack} restores the previous release and settings, as long as that is possible.
  * </ol>
  *
  * <p>Every step is journaled before it is taken. After a crash the same call with the same plan and journal resumes the run. A second
- * coordinator for the same cluster is refused; one that lost the journal to another can no longer change a node.
+ * coordinator for the same cluster is refused. A coordinator whose journal was taken over by another coordinator can no longer change a
+ * node.
  *
  * <p>Thread-safe. The caller owns {@code Admin}, which must be able to reach the cluster while any one node is down.
  */
@@ -99,11 +100,11 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Starts or resumes the restarts, which can be rolled back. If the plan has nothing to finalize, this completes it.
+     * Starts or resumes the restarts, which can be rolled back. If the plan has nothing to finalize, the restarts complete the plan.
      *
      * @param plan the plan to run; after a crash, the same plan or a new one for the same request
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if its preflight failed, or another run is unfinished; nothing was changed
+     * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution start(UpgradePlan plan) {
@@ -116,7 +117,7 @@ public final class RollingUpgradeCoordinator {
      *
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if there is nothing to finalize or the rolls are not finished; nothing was changed
+     * @throws UpgradeRefusedException if there is nothing to finalize or the restarts are not finished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution finalizeUpgrade(UpgradePlan plan) {
@@ -136,7 +137,8 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Resumes the unfinished call from the journal alone; see {@link io.quorate.upgrade.Upgrades#resume(Map)}.
+     * Resumes the start, finalization or rollback that the journal records as unfinished; see
+     * {@link io.quorate.upgrade.Upgrades#resume(Map)}.
      *
      * @param secrets the secrets of the plan's config changes
      * @return the run; empty if there is none
@@ -148,7 +150,7 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Returns the status of the cluster's latest run, also while another process runs it. Changes nothing.
+     * Returns the status of the cluster's latest run, even while another process is executing that run. Changes nothing.
      *
      * @return empty if the journal has no run
      * @throws io.quorate.observe.ClusterObservationException if no broker responds, so that the cluster id is unknown
@@ -163,7 +165,7 @@ public final class RollingUpgradeCoordinator {
      *
      * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if a coordinator is running it; abort that first
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if a coordinator is still executing the run; abort the run first
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     @CanIgnoreReturnValue
@@ -221,8 +223,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a controlled shutdown may take. The default is 5 min. The node is never killed: after a warning, the run waits up
-         * to {@link #nodeTimeout} longer.
+         * Sets how long a controlled shutdown may take. The default is 5 min. The node is never killed. If the shutdown takes longer, the
+         * run warns and then waits up to {@link #nodeTimeout} longer.
          *
          * @param value a positive duration
          * @return this builder
@@ -234,7 +236,8 @@ public final class RollingUpgradeCoordinator {
 
         /**
          * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min. Time in which the cluster
-         * cannot be read is counted separately; if it reaches this limit, the run ends as {@code BLOCKED} without a revert.
+         * cannot be read is counted separately; if that time reaches this limit, the run ends as {@code BLOCKED} and does not revert the
+         * node.
          *
          * @param value a positive duration
          * @return this builder
@@ -279,8 +282,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how often to poll the cluster, and how many consecutive polls must agree before a node is stopped or counts as rejoined. If
-         * not set, three polls: 0.1 s apart on a healthy cluster, up to 2 s apart in a long wait or after a problem.
+         * Sets how often to poll the cluster, and how many consecutive polls must agree before a node is stopped or counts as rejoined. By
+         * default, three polls must agree. They are 0.1 s apart on a healthy cluster, and up to 2 s apart during a long wait or after a
+         * problem.
          *
          * @param interval the time between polls; positive
          * @param agreeing the number of consecutive polls that must agree; at least 1
@@ -320,8 +324,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long the first node of each role runs before the others are restarted. If not set: no soak for a restart or a patch
-         * release; until records have passed through it, at most 1 min, for another release; 1 min for a new protocol.
+         * Sets how long the first node of each role runs before the others are restarted. By default, a restart or an upgrade to a patch
+         * release does not wait. A change to any other release waits until records have been written through the node, for at most 1 min. A
+         * change of protocol waits for 1 min.
          *
          * @param value zero or a positive duration
          * @return this builder
@@ -332,8 +337,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Makes the run wait for {@link UpgradeExecution#approve()} after the first node of each role. If not set, it continues
-         * automatically.
+         * Makes the run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role. If not set, it
+         * continues automatically.
          *
          * @return this builder
          */
@@ -358,7 +363,7 @@ public final class RollingUpgradeCoordinator {
 
         /**
          * Sets how long a rollback that lowers a feature level waits for new metadata snapshots before it installs the previous release.
-         * The default is 3 h. Applies if the lifecycle reports snapshots.
+         * The default is 3 h. This limit applies only if the lifecycle reports snapshots.
          *
          * @param value a positive duration
          * @return this builder
@@ -369,8 +374,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets a fixed wait for metadata snapshots, used if the lifecycle does not report them. If not set, such a rollback ends as {@code
-         * BLOCKED}.
+         * Sets a fixed wait for metadata snapshots, used if the lifecycle does not report them. If not set, a rollback that lowers a
+         * feature level ends as {@code BLOCKED} with such a lifecycle.
          *
          * @param value longer than {@code metadata.log.max.snapshot.interval.ms}
          * @return this builder
@@ -415,7 +420,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic, where that cannot be checked. Topics known to be hidden are still refused.
+         * Assumes that the principal may describe every topic when Quorate cannot verify this. A run is still refused if topics are known
+         * to be hidden from the principal.
          *
          * @return this builder
          */

@@ -62,16 +62,16 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Lets a run that awaits approval continue after the first node of a role. Returns immediately; an early approval applies to the next
-     * wait.
+     * Lets the run continue if it is waiting for approval after restarting the first node of a role. Returns immediately. If the run is not
+     * waiting yet, the approval applies to its next wait.
      */
     public void approve() {
         control.approve();
     }
 
     /**
-     * Requests an abort. The run first completes the restarts in progress. Nothing is rolled back, and starting the same plan again
-     * resumes it. Returns immediately.
+     * Requests an abort. The run first completes the restarts in progress. Nothing is rolled back, and starting the same plan again resumes
+     * the run. Returns immediately.
      */
     public void abort() {
         control.abort();
@@ -104,11 +104,12 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Detaches from an unfinished run, so nodes may be left down. Starting the same plan again with the same journal starts
-     * them and resumes the run. Does nothing if the run has ended.
+     * Detaches from an unfinished run, so nodes may be left down. Starting the same plan again with the same journal starts those nodes and
+     * resumes the run. Does nothing if the run has ended.
      *
-     * <p>Returns when the journal is free: after the call to Kafka or the lifecycle in progress. It logs a warning and returns if that
-     * takes more than 2 minutes. It does not wait in the run's own listener or lifecycle, or on an interrupted thread.
+     * <p>This method waits until the run has finished its current call to Kafka or to the lifecycle, and has released the journal. After 2
+     * minutes, it logs a warning and returns anyway. It does not wait if it is called from the run's own listener or lifecycle, or on an
+     * interrupted thread.
      */
     @Override
     public void close() {

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An upgrade, its finalization or its rollback was refused. Nothing was changed, except that a call which lacks the secrets of an unfinished
- * run first starts the nodes that the run had stopped. A node whose update was interrupted or has failed stays down. The reasons name both.
+ * Thrown when an upgrade, its finalization or its rollback is refused. Nothing was changed, with one exception: if a call lacks the secrets
+ * of an unfinished run, it first starts the nodes that the run had stopped. A node whose update was interrupted or has failed stays down.
+ * {@link #reasons()} says which nodes were started and which stay down.
  */
 public final class UpgradeRefusedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

@@ -62,7 +62,7 @@ public final class UpgradeStatus {
         return runId;
     }
 
-    /** {@return the cluster, target, nodes and config change of its plan, as the journal stores them; without secrets} */
+    /** {@return the cluster, target, nodes and config change of the run's plan, as the journal stores them, without secrets} */
     public String plan() {
         return plan;
     }
@@ -72,7 +72,10 @@ public final class UpgradeStatus {
         return phase;
     }
 
-    /** {@return how the latest call ended, {@code ABORTED} for an abandoned run; empty while it runs, or if its process died} */
+    /**
+     * {@return the outcome of the latest call, which is {@code ABORTED} for an abandoned run; empty if the call is still running or its
+     * process died}
+     */
     public Optional<Outcome> outcome() {
         return outcome;
     }
@@ -87,7 +90,10 @@ public final class UpgradeStatus {
         return interrupted;
     }
 
-    /** {@return a human-readable text, with a line for each reason, the state of those nodes and the calls that continue the run} */
+    /**
+     * {@return human-readable text that lists the reasons why the run stopped, the state of the {@link #interruptedNodes()}, and the calls
+     * that continue the run}
+     */
     public String describe() {
         return text;
     }

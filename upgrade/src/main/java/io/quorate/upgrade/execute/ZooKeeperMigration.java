@@ -40,14 +40,14 @@ import org.apache.kafka.clients.admin.Admin;
  *   <li>{@link #start} starts the controllers, and restarts each broker twice. The KRaft controller is then active and still writes all
  *       metadata to ZooKeeper, so this part can be rolled back.
  *   <li>{@link #finalizeMigration} stops using ZooKeeper, and cannot be rolled back.
- *   <li>{@link #rollBack} returns to ZooKeeper from any phase before that.
+ * <li>{@link #rollBack} returns to ZooKeeper from any phase before finalization.
  * </ol>
  *
- * <p>{@link #upgradeAndFinalize} runs all steps, including the upgrades before and after, in one call.
+ * <p>{@link #upgradeAndFinalize} runs all steps, including the upgrades before and after the migration, in one call.
  *
- * <p>Each step is chosen from what the nodes report. So a migration that was started with another tool can be continued, and after a crash
- * the same call resumes it. A run that finds a ZooKeeper or controllers of another cluster ends as {@link Outcome#BLOCKED} before it
- * changes anything. Thread-safe.
+ * <p>Each step is chosen from the state that the nodes report. So a migration that was started with another tool can be continued, and
+ * after a crash the same call resumes it. If ZooKeeper or the controllers belong to another cluster, the run ends as
+ * {@link Outcome#BLOCKED} before it changes anything. Thread-safe.
  */
 public final class ZooKeeperMigration {
     private static final Duration CALL = Duration.ofSeconds(10);
@@ -71,9 +71,9 @@ public final class ZooKeeperMigration {
     /**
      * Returns a migration.
      *
-     * @param coordinator runs the migration; its lifecycle knows the new controllers, too
+     * @param coordinator runs the migration; its lifecycle must also be able to manage the new controllers
      * @param observer observes the cluster, with the same lifecycle
-     * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each one
+     * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
      * @param zooKeeper how to reach ZooKeeper
      * @return the migration
      */
@@ -102,7 +102,7 @@ public final class ZooKeeperMigration {
      *
      * @param plan the plan to run; after a crash, the same or a new one
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if its preflight failed, or another run is unfinished; nothing was changed
+     * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
      */
     public UpgradeExecution start(MigrationPlan plan) {
@@ -110,8 +110,8 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Starts or resumes the part that cannot be rolled back: the controllers restart without ZooKeeper. Before each of them, every broker
-     * must report KRaft mode.
+     * Starts or resumes the part that cannot be rolled back: the controllers restart without ZooKeeper. Before each controller restarts,
+     * every broker must report KRaft mode.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
@@ -137,11 +137,12 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Resumes the journal's unfinished call, with a new plan for this migration's request. It never begins a finalization.
+     * Resumes the start, finalization or rollback that the journal records as unfinished, using a new plan for this migration's request.
+     * This method never begins a new finalization.
      *
      * @return the run, with the same id; empty if there is none
-     * @throws UpgradeRefusedException if the unfinished run is not of this migration
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if its process is alive
+     * @throws UpgradeRefusedException if the unfinished run does not belong to this migration
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */
     public Optional<UpgradeExecution> resume() {
         return coordinator
@@ -153,7 +154,8 @@ public final class ZooKeeperMigration {
 
     /**
      * Upgrades a ZooKeeper cluster to Kafka 4 in three parts: an upgrade to 3.9.2, the migration to KRaft, and an upgrade to the target.
-     * Each part is finalized, and cannot be rolled back afterwards. This call blocks. After a crash at any point, the same call continues.
+     * Each part is finalized, and cannot be rolled back afterwards. This call blocks. After a crash at any point, repeat the call to
+     * continue.
      *
      * <pre>{@code
      * migration.upgradeAndFinalize(KafkaVersion.of("4.4.0"), way -> true, Duration.ofHours(6))
@@ -161,15 +163,15 @@ public final class ZooKeeperMigration {
      * }</pre>
      *
      * @param target the release to upgrade to
-     * @param proceed called before each part, with its plan; with {@code false} the cluster stays as it is. It is also called before a
-     *     part is resumed, when the plan may show a node that is down
-     * @param timeout how long a run may take; each part has two
-     * @return how each run ended, in order. The last is {@link Outcome#FINISHED} unless it was blocked. Empty if an earlier call has
-     *     reached the target
+     * @param proceed called before each part, with the plan of that part. If it returns {@code false}, this method returns without running
+     *     the part. It is also called before a part is resumed, in which case the plan may show a node that is down
+     * @param timeout how long each run may take; a part has two runs, its start and its finalization
+     * @return how each run ended, in order. The last outcome is {@link Outcome#FINISHED} unless that run was blocked. The list is empty if
+     *     an earlier call has reached the target
      * @throws IllegalArgumentException if the target supports ZooKeeper
      * @throws UpgradeRefusedException if the next part cannot start; that part changed nothing
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
-     * @throws StillRunningException if a run takes longer; it continues
+     * @throws StillRunningException if a run exceeds the timeout; the run continues
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; a run continues
      */
     public List<UpgradeResult> upgradeAndFinalize(

@@ -12,11 +12,11 @@ import java.util.List;
  * flushed to disk before its step is taken. A last line truncated by a crash is ignored, and the next owner removes it; any other
  * corruption is an error.
  *
- * <p>A lock on the file {@code lock} ensures that one process at a time owns a cluster's journal. The lock is released however the process
- * exits. The file {@code token} holds a counter that each new owner increments. The directory must be on a local disk, or on a file system
- * with reliable locking.
+ * <p>A lock on the file {@code lock} ensures that one process at a time owns a cluster's journal. The lock is released no matter how the
+ * process exits. The file {@code token} holds a counter that each new owner increments. The directory must be on a local disk, or on a file
+ * system with reliable locking.
  *
- * <p>Thread-safe. A second owner is refused.
+ * <p>Thread-safe. Opening a cluster's journal fails while it has another owner.
  */
 public final class FileUpgradeJournal implements UpgradeJournal {
     private final Path directory;

@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * A journal in memory, for tests: an upgrade cannot be continued by another process.
  *
- * <p>Thread-safe. A second owner is refused.
+ * <p>Thread-safe. Opening a cluster's journal fails while it has another owner.
  */
 public final class MemoryUpgradeJournal implements UpgradeJournal {
     private final Map<String, List<UpgradeRecord>> records = new HashMap<>();

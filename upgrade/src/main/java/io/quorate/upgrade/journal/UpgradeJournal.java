@@ -21,8 +21,8 @@ public interface UpgradeJournal {
     JournalSession open(String clusterId);
 
     /**
-     * Reads a cluster's journal, to show the status of its run. Override it if you can read while a coordinator owns the journal; if
-     * not overridden, this opens the journal and closes it again.
+     * Reads a cluster's journal, to show the status of its run. Override this method if your storage can be read while a coordinator owns
+     * the journal. The default implementation opens the journal and closes it again.
      *
      * @param clusterId the cluster id
      * @return the records in the order in which they were written

@@ -55,7 +55,8 @@ public final class UpgradePlanJson {
     }
 
     /**
-     * Reads a plan. If it sets secrets, it can be described, finalized and rolled back, but not started.
+     * Reads a plan. The JSON holds no secrets, so a plan whose config change sets secrets can be described, finalized and rolled back, but
+     * not started.
      *
      * @param in a stream that contains one JSON document
      * @return the plan
@@ -70,10 +71,10 @@ public final class UpgradePlanJson {
      * Reads a plan whose config change has secrets.
      *
      * @param in a stream that contains one JSON document
-     * @param secrets the value of each setting that the JSON shows as {@code [hidden]}; other entries are ignored. The key of a
-     *     change for one node or role has its id or name as a prefix: {@code 2/ssl.key.password}, {@code broker/ssl.key.password}
+     * @param secrets the value of each setting that the JSON shows as {@code [hidden]}; other entries are ignored. If a change applies to
+     *     one node or role, prefix the key with the node id or the role name: {@code 2/ssl.key.password}, {@code broker/ssl.key.password}
      * @return the plan
-     * @throws UpgradePlanJsonException if it is not a plan, or a secret is missing
+     * @throws UpgradePlanJsonException if the input is not a plan, or a secret is missing
      * @throws IOException if it cannot be read
      */
     public static UpgradePlan read(InputStream in, Map<String, String> secrets) throws IOException {

@@ -16,8 +16,8 @@ import java.util.Set;
  * KubernetesLifecycle}, or implement it for your platform.
  *
  * <p>Every method must be idempotent, because a call may be repeated after a crash. No method decides whether an action is safe; the
- * coordinator does that first. Methods that change a node must reject a {@link Fence} with a lower token than an earlier one ({@link
- * FenceGuard} does this within one process).
+ * coordinator does that first. Methods that change a node must reject a {@link Fence} whose token is lower than a token that they have
+ * already seen ({@link FenceGuard} does this within one process).
  *
  * <p>The default methods are optional. By default, read methods report their value as unavailable; each documents what the coordinator does
  * without the value.
@@ -90,11 +90,13 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing. Report a
-     * controller's empty storage as a gap of kind {@code FAILED}: the rollback of a migration then does not start it.
+     * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing. If a
+     * controller's storage is empty, return a gap of kind {@code FAILED}, so that the rollback of a migration does not start that
+     * controller.
      *
      * @param nodeId the node id
-     * @return the id. If unavailable, hosts of another cluster are noticed only after the first stop, and that node is started again
+     * @return the id. If it is unavailable, a run notices that the hosts belong to another cluster only after it has stopped the first
+     *     node. The run then starts that node again
      */
     default Observed<String> clusterId(int nodeId) {
         return notAvailable("cluster id of node " + nodeId);
@@ -105,8 +107,8 @@ public interface BrokerLifecycle {
      *
      * @param nodeId the node id
      * @param version the release
-     * @return why it cannot be installed, or empty if it can. If unavailable, the plan warns, and a missing release is noticed only when
-     *     the node is upgraded
+     * @return the reason why the release cannot be installed, or empty if it can. If unavailable, the plan warns, and a missing release is
+     *     noticed only when the node is upgraded
      */
     default Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
         return notAvailable("release " + version + " on node " + nodeId);
@@ -127,7 +129,7 @@ public interface BrokerLifecycle {
      *
      * @param nodeId the node id
      * @param version the release
-     * @return the problems found. If unavailable, preflight checks the configuration that brokers report against its built-in rules
+     * @return the problems found. If unavailable, the preflight applies its built-in rules to the configuration that the brokers report
      */
     default Observed<List<ConfigProblem>> validateConfig(int nodeId, KafkaVersion version) {
         return notAvailable("config validation of node " + nodeId + " for " + version);
@@ -136,17 +138,17 @@ public interface BrokerLifecycle {
     /**
      * Checks whether {@link #applyConfig} can give each node exactly its change. Changes nothing.
      *
-     * @param changes the change of each node by id; an empty one for a node that must keep its settings
-     * @return why it cannot, and what to do instead; each reason blocks the plan. By default, none
+     * @param changes the change of each node by id; the change is empty for a node that must keep its settings
+     * @return the reasons why the changes cannot be applied, each with a remedy. Any reason blocks the plan. By default, the list is empty
      */
     default List<String> changeObstacles(Map<Integer, ConfigChange> changes) {
         return List.of();
     }
 
     /**
-     * Returns the end offset of the node's newest metadata snapshot, from the name of the newest file {@code
-     * __cluster_metadata-0/<offset>-<epoch>.checkpoint}. After {@code metadata.version} is lowered, an older release starts only from a
-     * newer snapshot.
+     * Returns the end offset of the node's newest metadata snapshot, from the name of the newest file
+     * {@code __cluster_metadata-0/<offset>-<epoch>.checkpoint}. After {@code metadata.version} is lowered, an older release can start only
+     * from a snapshot that was taken after the downgrade.
      *
      * @param nodeId the node id
      * @return the offset, or empty if the node has no snapshot. If unavailable, a rollback that lowers a feature level is blocked, unless
@@ -160,8 +162,9 @@ public interface BrokerLifecycle {
      * Returns the Java version for the node's next start.
      *
      * @param nodeId the node id
-     * @return the feature version, for example 17. If unavailable, preflight says that it was not checked (4.0 needs 17). A value with
-     *     a gap is only that of the running process: if it is too old, the plan warns instead of blocking
+     * @return the feature version, for example 17. If unavailable, preflight says that it was not checked (Kafka 4.0 needs Java 17). Return
+     *     a value together with a gap if you know only the Java version of the running process. If that version is too old, the plan warns
+     *     but is not blocked
      */
     default Observed<Integer> javaVersion(int nodeId) {
         return notAvailable("Java version of node " + nodeId);
@@ -185,7 +188,7 @@ public interface BrokerLifecycle {
      * @param nodeId the node id
      * @param pattern for example {@code kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*}
      * @param attribute for example {@code Count}
-     * @return the values by MBean name. If unavailable, clients that are too old for 4.0 are not detected, and the log recovery of a
+     * @return the values by MBean name. If unavailable, clients that are too old for Kafka 4.0 are not detected, and the log recovery of a
      *     KRaft broker extends the node timeout only if {@link #serverLog} shows progress
      */
     default Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
@@ -217,19 +220,19 @@ public interface BrokerLifecycle {
      * Returns the end of the log of the current or most recent process.
      *
      * @param nodeId the node id
-     * @return complete lines, including exceptions and their causes; lines of level INFO and below can be left out. If unavailable, when a
-     *     node fails to start, the run reports only {@link #loggedErrors}
+     * @return complete lines, including exceptions and their causes; lines of level INFO and below can be left out. If the log is
+     *     unavailable and a node fails to start, the run reports only {@link #loggedErrors}
      */
     default Observed<List<String>> serverLog(int nodeId) {
         return notAvailable("log of node " + nodeId);
     }
 
     /**
-     * Returns why this lifecycle cannot migrate a cluster from ZooKeeper to KRaft. A migration needs {@link #formatStorage}, {@link
-     * #wipeStorage}, {@link #keepSettings} and {@link #restoreSettings}, for the brokers and the new controllers. Controller hosts are
-     * prepared like any other; the migration configures, formats and starts them.
+     * Returns why this lifecycle cannot migrate a cluster from ZooKeeper to KRaft. A migration needs {@link #formatStorage},
+     * {@link #wipeStorage}, {@link #keepSettings} and {@link #restoreSettings}, for the brokers and the new controllers. Prepare the
+     * controller hosts like any other host; the migration configures, formats and starts the controllers.
      *
-     * @return a human-readable reason, or empty if migration is supported. By default, it is not
+     * @return a human-readable reason, or empty if migration is supported. By default, migration is not supported
      */
     default Optional<String> migrationObstacle() {
         return Optional.of(getClass().getSimpleName()
@@ -294,8 +297,9 @@ public interface BrokerLifecycle {
      *
      * @param nodeId the node id
      * @param keys the keys that a run is about to change
-     * @return the text of those that have a reference, or {@code [hidden]} if it may also hold a secret. If unavailable, a rollback
-     *     restores the whole saved copy on a node that has {@code config.providers}
+     * @return the unresolved text of each given key that refers to a provider, or {@code [hidden]} if the text may also hold a secret. If
+     *     this is unavailable and the node has {@code config.providers}, a rollback restores the whole configuration that
+     *     {@link #keepSettings} saved
      */
     default Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
         return notAvailable("references to config providers of node " + nodeId);

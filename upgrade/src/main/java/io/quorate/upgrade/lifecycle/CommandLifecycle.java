@@ -30,20 +30,21 @@ import java.util.stream.Stream;
  * value that is not one shell-safe word fails the call.
  *
  * <p>A command exits with 0 on success, or with 75 if it was fenced by a higher token, in which case its last output line names the owner
- * as {@code runId/token}. Any other exit code is a failure. If a command fails between the stop and the start of a node with 255, as
- * {@code ssh} does, or while the status is unknown, a run waits for the status for up to its node timeout, and repeats the command if that
- * is still needed. Each command must do the following:
+ * as {@code runId/token}. Any other exit code is a failure. Between the stop and the start of a node, a run treats the host as unreachable
+ * if a command exits with 255, as {@code ssh} does, or fails while the node's status is unknown. The run then waits, for up to its node
+ * timeout, until the status is known, and repeats the command if necessary. Each command must do the following:
  * <ul>
  * <li>status: print {@code state=RUNNING} or {@code state=STOPPED}, {@code startId=} with a value unique to each start (process id and
  *     start time), {@code version=} with the running or installed release and, if known, {@code nodeId=}, {@code exitCode=} and
- *     {@code lastError=}. Anything else, or another node's id, is an unknown state, and nothing is done to such a node. For the checks
- *     before a run, it may also print {@code clusterId=} from {@code meta.properties}, {@code releases=} with the comma-separated versions
- *     that can be installed, and {@code obstacle.VERSION=} with the reason why one cannot. A controller that prints {@code storage=empty},
- *     because it has no metadata log, is not started by the rollback of a migration. For {@link #hostLimits} it may print
- *     {@code problem.NAME=}, {@code warning.NAME=} and {@code fixed.KEY=}, each with a reason. With {@code state=STOPPED},
- *     {@code restart=pending} says that a supervisor is about to start the node; stop must cancel that.
- * <li>stop: ask the process {@code {startId}} to shut down. It need not wait: the status is polled until the process is gone. With systemd
- *     set {@code TimeoutStopSec=infinity}, or a slow controlled shutdown is killed.
+ *     {@code lastError=}. Any other answer, or another node's id, makes the state unknown, and nothing is done to such a node. For the
+ *     checks before a run, the command may also print {@code clusterId=} from {@code meta.properties}, {@code releases=} with the
+ *     comma-separated versions that can be installed, and {@code obstacle.VERSION=} with the reason why that version cannot be installed.
+ *     If a controller has no metadata log, the command may print {@code storage=empty}; the rollback of a migration then does not start
+ *     that controller. For {@link #hostLimits}, the command may print {@code problem.NAME=}, {@code warning.NAME=} and {@code fixed.KEY=},
+ *     each with a reason. With {@code state=STOPPED}, {@code restart=pending} says that a supervisor is about to start the node; the stop
+ *     command must cancel that pending start.
+ * <li>stop: ask the process {@code {startId}} to shut down. The command need not wait: the status is polled until the process is gone. With
+ *     systemd, set {@code TimeoutStopSec=infinity}; otherwise systemd kills a broker whose controlled shutdown is slow.
  * <li>kill: terminate the process immediately. Without this command, {@link StopMode#KILL} is refused.
  *   <li>install: make the next start run {@code {version}}, for example by swapping a symlink.
  * <li>configure: read lines {@code set key=value} and {@code unset key} (UTF-8, not escaped) from standard input, and change
@@ -51,10 +52,12 @@ import java.util.stream.Stream;
  * <li>start: start the node; never restart a running one.
  * <li>metrics: read a name or pattern of MBeans and an attribute from standard input, each on a line, and print
  *     {@code name:attribute=value} for each match. It must not disturb the node. A command that names {@code quorate-node} is run only if
- *     the status has {@code script=}: earlier scripts could terminate a broker that was started through a shell.
- * <li>keep, restore: save a copy of {@code server.properties} as {@code {name}} unless it already exists; restore that copy, or exit with
- *     code 3 if it does not exist.
- * <li>format, wipe: format the storage for {@code {clusterId}} unless it is formatted; delete a controller's data.
+ *     the status output includes {@code script=}, because earlier versions of that script could terminate a broker that was started through
+ *     a shell.
+ * <li>keep: save a copy of {@code server.properties} as {@code {name}} unless it already exists.
+ * <li>restore: restore the copy {@code {name}}, or exit with code 3 if it does not exist.
+ * <li>format: format the storage for {@code {clusterId}} unless it is already formatted.
+ * <li>wipe: delete a controller's data.
  * </ul>
  *
  * <p>Thread-safe.

@@ -125,7 +125,7 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that restores a saved configuration. It is needed whenever {@link #keep} is.
+     * Sets the command that restores a saved configuration. Set it whenever you set {@link #keep}.
      *
      * @param arguments program and arguments
      * @return this builder
@@ -177,8 +177,8 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints JMX attributes. If not set, clients that are too old for 4.0 are not detected, and startup has a fixed
-     * timeout.
+     * Sets the command that prints JMX attributes. If not set, clients that are too old for Kafka 4.0 are not detected, and startup has a
+     * fixed timeout.
      *
      * @param arguments program and arguments
      * @return this builder

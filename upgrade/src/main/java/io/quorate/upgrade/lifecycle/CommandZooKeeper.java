@@ -33,8 +33,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
     /**
      * Returns an instance that runs the given ZooKeeper shell command.
      *
-     * @param shell program and arguments, to which {@code get}, {@code set} or {@code delete} and a path are appended; without them it must
-     *     read commands from its standard input ({@code docker exec} and {@code kubectl exec} need {@code -i})
+     * @param shell the program and its arguments. Quorate appends {@code get}, {@code set} or {@code delete} and a path. If nothing is
+     *     appended, the program must read commands from its standard input ({@code docker exec} and {@code kubectl exec} need {@code -i})
      * @return the instance; each command times out after one minute
      * @throws IllegalArgumentException if there is no program, or an argument or a port is empty: the shell would then connect to
      *     localhost:2181

@@ -70,11 +70,7 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
         return of(Map.of(), Set.of(key));
     }
 
-    /**
-     * Returns whether there is nothing to change.
-     *
-     * @return {@code true} if no key is set or removed
-     */
+    /** {@return whether this change sets no key and removes no key} */
     public boolean isEmpty() {
         return set.isEmpty() && unset.isEmpty();
     }

@@ -11,7 +11,7 @@ import io.quorate.result.Finding;
  * @param reason how the release treats the setting, and the remedy
  */
 public record ConfigProblem(String key, String value, String reason) implements Finding {
-    /** {@return {@code ERROR}, because it fails the preflight check of configs} */
+    /** {@return {@code ERROR}, because a config problem fails the {@code CONFIGS} preflight check} */
     @Override
     public Level level() {
         return Level.ERROR;

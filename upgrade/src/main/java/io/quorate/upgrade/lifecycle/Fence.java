@@ -4,8 +4,9 @@ package io.quorate.upgrade.lifecycle;
 import java.util.Objects;
 
 /**
- * A fencing token that identifies the coordinator of an upgrade, so that nodes can reject one that was replaced. Each coordinator that
- * takes over gets a higher token than all previous ones. A call with a lower token comes from a zombie coordinator and must change nothing.
+ * A fencing token that identifies the coordinator of an upgrade, so that nodes can reject a coordinator that was replaced. Each coordinator
+ * that takes over gets a higher token than all previous ones. A call with a lower token comes from a zombie coordinator and must change
+ * nothing.
  *
  * @param runId the id of the run, unchanged after a resume
  * @param token 1 or more; higher for each coordinator that takes the run's lock

@@ -21,7 +21,7 @@ public final class FenceGuard {
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the id of the node to change
-     * @throws FencedException if a higher token, or the same one of another run, was seen for this node
+     * @throws FencedException if this guard has already seen a higher token for the node, or the same token from another run
      */
     public void check(Fence fence, int nodeId) {
         Fence now = highest.merge(nodeId, fence, (before, next) -> next.token() > before.token() ? next : before);

@@ -23,21 +23,22 @@ public final class HostLimits {
     /**
      * Returns the limits of a host.
      *
-     * @param obstacles why the node cannot be restarted safely
-     * @param warnings what may go wrong in a restart
-     * @param fixedSettings by key, why a change would not take effect; the key {@code *} stands for every setting
+     * @param obstacles the reasons why the node cannot be restarted safely
+     * @param warnings the problems that may occur during a restart
+     * @param fixedSettings for each config key that cannot be changed, the reason why a change would not take effect; the key {@code *}
+     *     stands for every setting
      * @return the limits
      */
     public static HostLimits of(List<String> obstacles, List<String> warnings, Map<String, String> fixedSettings) {
         return new HostLimits(obstacles, warnings, fixedSettings);
     }
 
-    /** {@return why the node cannot be restarted safely; each blocks a plan that restarts it} */
+    /** {@return the reasons why the node cannot be restarted safely; any reason blocks a plan that restarts the node} */
     public List<String> obstacles() {
         return obstacles;
     }
 
-    /** {@return what may go wrong in a restart} */
+    /** {@return the problems that may occur during a restart} */
     public List<String> warnings() {
         return warnings;
     }

@@ -13,7 +13,7 @@ import java.util.OptionalInt;
  * @param state whether its process runs
  * @param startId uniquely identifies this incarnation of the process, for example a process id with its start time, or a pod uid; present
  *     if the process is running
- * @param version the release that the process runs or, if none runs, that the next start will run; empty if unknown
+ * @param version the release that the process runs or, if the node is stopped, the release that the next start will run; empty if unknown
  * @param exitCode the exit code of the last process, if known
  * @param lastError the last fatal line of its log, if that is known
  */
@@ -28,7 +28,7 @@ public record NodeStatus(
     /**
      * Validates the components.
      *
-     * @throws IllegalArgumentException if a process runs and has no start id: it could not be stopped safely
+     * @throws IllegalArgumentException if a running process has no start id, because such a process could not be stopped safely
      */
     public NodeStatus {
         Objects.requireNonNull(state, "state");

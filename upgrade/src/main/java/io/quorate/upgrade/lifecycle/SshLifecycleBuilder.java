@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link CommandLifecycle} that calls the script {@code quorate-node} through OpenSSH's {@code ssh}, which must be on the path.
- * It never prompts ({@code BatchMode=yes}), so the key must be usable without a passphrase or through an agent, and the host keys must
- * be known. Every call is a login, unless you set {@code ControlMaster}, {@code ControlPath} and {@code ControlPersist}.
+ * Builds a {@link CommandLifecycle} that calls the script {@code quorate-node} through OpenSSH's {@code ssh}, which must be on the path. It
+ * never prompts ({@code BatchMode=yes}), so the key must be usable without a passphrase or through an agent, and the host keys must be
+ * known. Every call opens a new ssh connection, unless you set {@code ControlMaster}, {@code ControlPath} and {@code ControlPersist}.
  *
  * <p>Not thread-safe.
  */
@@ -89,7 +89,7 @@ public final class SshLifecycleBuilder {
     }
 
     /**
-     * Sets the only ssh configuration to read ({@code ssh -F}). If not set, those of the user and the system.
+     * Sets the only ssh configuration to read ({@code ssh -F}). By default, ssh reads the user's and the system's configuration files.
      *
      * @param file a file on this machine
      * @return this builder
@@ -110,7 +110,7 @@ public final class SshLifecycleBuilder {
     }
 
     /**
-     * Sets where the script is on the hosts. If not set, {@code quorate-node} on the path.
+     * Sets where the script is on the hosts. If not set, {@code quorate-node} must be on the path.
      *
      * @param path a path without spaces or other characters that a shell interprets
      * @return this builder
@@ -122,7 +122,8 @@ public final class SshLifecycleBuilder {
     }
 
     /**
-     * Sets how long one call may take, login included. A controlled shutdown is polled, and may take longer. If not set, 60 seconds.
+     * Sets how long one call may take, login included. The default is 60 seconds. A controlled shutdown may take longer, because separate
+     * calls poll for its completion.
      *
      * @param value a positive duration
      * @return this builder

@@ -13,11 +13,20 @@ import org.apache.kafka.common.TopicPartition;
 public interface ZooKeeperNodes {
     /** A znode below the {@code chroot} of the cluster. */
     enum Place {
-        /** The active controller. It outlives the KRaft controllers, and must be deleted before a broker can be elected. */
+        /**
+         * Names the active controller. This znode remains after the KRaft controllers stop, and must be deleted before a broker can be
+         * elected controller.
+         */
         CONTROLLER("/controller"),
-        /** The controller epoch. A ZooKeeper controller elects no leader for a partition that has a higher one (KAFKA-20488). */
+        /**
+         * The controller epoch. A ZooKeeper controller elects no leader for a partition whose state has a higher controller epoch
+         * (KAFKA-20488).
+         */
         CONTROLLER_EPOCH("/controller_epoch"),
-        /** The progress of the metadata copy. A new quorum that finds it deletes every topic from ZooKeeper. */
+        /**
+         * The progress of the metadata copy. If a new quorum finds this znode left over from an earlier migration, the quorum deletes every
+         * topic from ZooKeeper.
+         */
         MIGRATION("/migration");
 
         private final String path;
@@ -26,11 +35,7 @@ public interface ZooKeeperNodes {
             this.path = path;
         }
 
-        /**
-         * Returns the path.
-         *
-         * @return for example {@code /controller}
-         */
+        /** {@return the path, for example {@code /controller}} */
         public String path() {
             return path;
         }
@@ -63,7 +68,7 @@ public interface ZooKeeperNodes {
 
     /**
      * Reads the {@code id} in {@code /cluster/id}, below the same {@code chroot} as the other znodes. The default returns empty; a
-     * migration then has only {@code /controller} and {@code /controller_epoch} to recognize the ZooKeeper of another cluster.
+     * migration can then use only {@code /controller} and {@code /controller_epoch} to detect that ZooKeeper belongs to another cluster.
      *
      * @return the cluster id, or empty if the znode does not exist
      * @throws ZooKeeperException if it cannot be read
@@ -81,8 +86,8 @@ public interface ZooKeeperNodes {
     record PartitionState(String json, int version) {}
 
     /**
-     * Reads the state znodes of partitions. The default returns none. A rollback cannot align the partition epochs then: it is refused
-     * if {@link #readClusterId()} is implemented, and otherwise continues with a warning.
+     * Reads the state znodes of partitions. The default implementation returns no states, so a rollback cannot align the partition epochs.
+     * In that case the rollback is refused if {@link #readClusterId()} is implemented, and otherwise continues with a warning.
      *
      * @param partitions the partitions to read; may be all partitions of the cluster
      * @return the states, without partitions whose znode does not exist
@@ -97,7 +102,7 @@ public interface ZooKeeperNodes {
      * controller is active meanwhile. The writes are independent of each other. The default writes nothing.
      *
      * @param states the new data and the expected version of each znode
-     * @return the partitions that were written: not those whose znode has another version or does not exist
+     * @return the partitions that were written; a partition is left out if its znode has another version or does not exist
      * @throws ZooKeeperException on any other failure; some znodes may have been written
      */
     default Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {

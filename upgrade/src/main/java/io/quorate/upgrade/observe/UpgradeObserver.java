@@ -61,8 +61,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the inputs of an upgrade plan: the cluster, the version of every node, groups, transactions, traffic, and what the hosts report. It
- * changes nothing.
+ * Reads the inputs of an upgrade plan: the cluster, the version of every node, groups, transactions, traffic, and the facts that the hosts
+ * report. It changes nothing.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -165,8 +165,8 @@ public final class UpgradeObserver {
     }
 
     /**
-     * Like {@link #observe()}, and also reads what is needed to validate the request's config changes, and asks the lifecycle whether it
-     * can make them.
+     * Observes the cluster as {@link #observe()} does, and also reads the data needed to validate the request's config changes. It asks the
+     * lifecycle whether those changes can be applied.
      *
      * @param request the request that is going to be planned
      * @return the survey; data that could not be read is reported as gaps
@@ -239,7 +239,7 @@ public final class UpgradeObserver {
     /**
      * Reads only the Kafka release of each broker. Changes nothing.
      *
-     * @return the releases by broker id, in order; an unknown one has the reason as its evidence
+     * @return the releases by broker id, in order; if a release is unknown, its {@link DetectedVersion#evidence()} gives the reason
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Map<Integer, DetectedVersion> observeBrokerVersions() {
@@ -387,7 +387,7 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets the release that configs are checked for. If not set, the lifecycle is not asked about configs.
+         * Sets the release against which the nodes' configs are validated. If not set, the lifecycle is not asked about configs.
          *
          * @param value the release
          * @return this builder
@@ -446,7 +446,8 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic, where that cannot be checked. Topics known to be hidden are still refused.
+         * Assumes that the principal may describe every topic when Quorate cannot verify this. A run is still refused if topics are known
+         * to be hidden from the principal.
          *
          * @return this builder
          */

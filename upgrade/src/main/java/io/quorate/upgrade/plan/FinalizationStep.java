@@ -13,7 +13,10 @@ package io.quorate.upgrade.plan;
 public record FinalizationStep(String feature, int fromLevel, int toLevel, Reversibility reversibility, String note) {
     /** Whether a level can be lowered again. */
     public enum Reversibility {
-        /** The level can be lowered. The old release can then be started once every node has a later metadata snapshot. */
+        /**
+         * The level can be lowered. The old release can then be started once every node has a metadata snapshot that was taken after the
+         * downgrade.
+         */
         REVERSIBLE,
         /** The controllers reject a downgrade of this level. */
         IRREVERSIBLE

@@ -7,7 +7,7 @@ import io.quorate.result.Finding;
 import java.util.Map;
 
 /**
- * Internal, public only for another package of Quorate: why nodes may not be stopped now.
+ * A reason why nodes may not be stopped now. This type is internal; it is public only because another Quorate package uses it.
  *
  * @param kind the category of the reason
  * @param subject a partition like {@code orders-7}, a node like {@code node 3}, or the data that could not be read
@@ -23,7 +23,7 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
     public enum Kind {
         /** A partition would have no leader. */
         OFFLINE,
-        /** A partition would have fewer in-sync replicas than min ISR plus the margin. */
+        /** A partition would have fewer in-sync replicas than min ISR plus {@link RestartPolicy#isrMargin()}. */
         UNDER_MIN_ISR,
         /** A partition is already under min ISR. */
         ALREADY_UNDER_MIN_ISR,

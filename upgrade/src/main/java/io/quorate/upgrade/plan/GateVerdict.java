@@ -5,7 +5,7 @@ import io.quorate.internal.text.Repeats;
 import java.util.List;
 
 /**
- * Internal, public only for another package of Quorate: whether nodes may be stopped now.
+ * The decision on whether nodes may be stopped now. This type is internal; it is public only because another Quorate package uses it.
  *
  * @param reasons all reasons that block the stop; empty if it is safe
  */

@@ -6,11 +6,11 @@ import io.quorate.upgrade.lifecycle.ConfigProblem;
 import java.util.List;
 
 /**
- * What the host of a node reports.
+ * The facts that the host of a node reports.
  *
  * @param java the feature version of the Java that the node starts with, for example 17
  * @param configProblems the settings that prevent the target release from starting
- * @param deprecatedRequests the number of requests since startup that Kafka 4.0 no longer supports
+ * @param deprecatedRequests the number of requests since the node started that used an API version which Kafka 4.0 no longer supports
  */
 public record HostFacts(
         Observed<Integer> java, Observed<List<ConfigProblem>> configProblems, Observed<Double> deprecatedRequests) {

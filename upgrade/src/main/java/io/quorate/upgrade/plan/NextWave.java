@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Internal, public only for another package of Quorate: selects the next nodes to stop, using fresh metadata before every stop. It starts
- * from the planned waves: roles keep their order, an unsafe wave shrinks to a safe subset, nodes that are already down go first, and the
- * currently active controller goes last.
+ * Selects the next nodes to stop, using fresh metadata before every stop. This type is internal; it is public only because another Quorate
+ * package uses it. The selection starts from the planned waves: roles keep their order, an unsafe wave shrinks to a safe subset, nodes that
+ * are already down go first, and the currently active controller goes last.
  *
  * @param wave the nodes to stop now, or empty if there are none left or none may be stopped
- * @param verdict why none may be stopped; safe if there is a wave, or nothing left to do
+ * @param verdict the reasons why no node may be stopped; the verdict is safe if a wave was selected or no nodes are left
  */
 public record NextWave(Optional<Wave> wave, GateVerdict verdict) {
     private static final GateVerdict SAFE = new GateVerdict(List.of());

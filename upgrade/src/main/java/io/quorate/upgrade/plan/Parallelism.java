@@ -4,8 +4,8 @@ package io.quorate.upgrade.plan;
 import java.util.Objects;
 
 /**
- * The maximum number of nodes that may be down at the same time. This is an upper bound: a wave is never larger than {@link RestartGate}
- * considers safe.
+ * The maximum number of nodes that may be down at the same time. This is an upper bound: a wave (a group of nodes that restart together) is
+ * never larger than {@link RestartGate} considers safe.
  *
  * @param maxNodes the maximum number of nodes per wave; at least 1
  * @param spread which nodes may share a wave
@@ -13,9 +13,12 @@ import java.util.Objects;
 public record Parallelism(int maxNodes, Spread spread) {
     /** Which nodes may share a wave. */
     public enum Spread {
-        /** Only nodes of one rack, so another failure in that rack has no further impact. A node without a rack restarts alone. */
+        /**
+         * Only nodes of one rack restart together, so another failure in that rack has no further impact. A node without a rack restarts
+         * alone.
+         */
         WITHIN_ONE_RACK,
-        /** Nodes of any rack, provided that the partitions they share keep enough in-sync replicas. */
+        /** Nodes of any rack may restart together, provided that the partitions they share keep enough in-sync replicas. */
         ACROSS_RACKS
     }
 

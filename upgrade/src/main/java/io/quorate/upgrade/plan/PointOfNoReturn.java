@@ -12,9 +12,9 @@ public record PointOfNoReturn(Where where, String description) {
     public enum Where {
         /** There is none: every step can be rolled back. */
         NOWHERE,
-        /** When the first broker starts without its {@code inter.broker.protocol.version} pin. */
+        /** The upgrade becomes irreversible when the first broker starts without the old {@code inter.broker.protocol.version}. */
         PROTOCOL_ROLL,
-        /** When the first irreversible feature level is finalized. */
+        /** The upgrade becomes irreversible when the first irreversible feature level is finalized. */
         FINALIZATION
     }
 }

@@ -6,9 +6,9 @@ import io.quorate.upgrade.version.UpgradePath;
 import java.util.List;
 
 /**
- * Internal, public only for another package of Quorate: runs the preflight checks of an upgrade, without side effects. All checks run even
- * if one fails, and each has an id, a severity and a remedy. The request can override a discretionary check, with a reason, if the run can
- * honor the override.
+ * Runs the preflight checks of an upgrade, without side effects. All checks run even if one fails, and each has an id, a severity and a
+ * remedy. The request can override a failed check by giving a reason, unless the run could not succeed despite the override. This type is
+ * internal; it is public only because another Quorate package uses it.
  */
 public final class Preflight {
     private Preflight() {}

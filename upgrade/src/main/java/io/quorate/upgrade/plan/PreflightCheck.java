@@ -15,13 +15,13 @@ public enum PreflightCheck {
     VERSIONS,
     /** The release tables contain an upgrade path from the source to the target. */
     PATH,
-    /** No migration from ZooKeeper to KRaft is in progress, including one that only the controllers report. */
+    /** No migration from ZooKeeper to KRaft is in progress. The check also covers a migration that only the controllers report. */
     MIGRATION,
     /** The target is not a release that is known to be bad. */
     KNOWN_ISSUES,
     /** No partition is offline or under min ISR, and no topic is hidden from the principal. */
     AVAILABILITY,
-    /** Every partition can lose one replica: replication factor above {@code min.insync.replicas}, and above 1. */
+    /** Every partition can lose one replica: its replication factor is above {@code min.insync.replicas}, and above 1. */
     REDUNDANCY,
     /** No replica is out of sync. */
     REPLICATION,
@@ -29,9 +29,9 @@ public enum PreflightCheck {
     REASSIGNMENTS,
     /** The quorum is complete, caught up, and survives the loss of a voter. */
     QUORUM,
-    /** ELR does not change the effective {@code min.insync.replicas}. */
+    /** Enabling eligible leader replicas (ELR) does not change the effective {@code min.insync.replicas}. */
     ELR,
-    /** The target starts with the configs of the nodes. */
+    /** The target release can start with the configs of the nodes. */
     CONFIGS,
     /** The hosts have a Java version that the target release supports. */
     JAVA,
@@ -51,9 +51,15 @@ public enum PreflightCheck {
     ASSUMPTIONS,
     /** The lifecycle can read the status of every node, and every host has the target release. */
     HOSTS,
-    /** The new settings delete no existing record, and drop no replica. Reported only if they do; the override is the consent. */
+    /**
+     * The new settings delete no existing record, and drop no replica. This check is reported only if it fails. Override it to accept the
+     * loss.
+     */
     DATA_LOSS,
-    /** Found only in plans that an earlier release saved. Rejected clients are now a warning of {@link #CONFIGS}; the override is still accepted. */
+    /**
+     * This check appears only in plans that an earlier Quorate release saved. Settings that would reject clients now cause a warning under
+     * {@link #CONFIGS}. An override of this check is still accepted.
+     */
     CLIENT_BREAK;
 
     /**

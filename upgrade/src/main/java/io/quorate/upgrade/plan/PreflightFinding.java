@@ -33,7 +33,9 @@ public record PreflightFinding(
 
     /** The severity of a finding. */
     public enum Severity {
-        /** Nothing was found wrong. The finding may carry notes, such as what this release does not report. */
+        /**
+         * Nothing was found wrong. The finding may carry notes, for example about data that the cluster's Kafka release does not report.
+         */
         PASSED,
         /** Should be reviewed, but does not block the plan. */
         WARNING,
@@ -51,17 +53,13 @@ public record PreflightFinding(
     /**
      * Returns whether this finding blocks the plan.
      *
-     * @return {@code true} if it failed and was not overridden, or cannot be
+     * @return {@code true} if the check failed and was not overridden, or if its failure cannot be overridden
      */
     public boolean blocks() {
         return severity == Severity.IMPOSSIBLE || (severity == Severity.FAILED && override.isEmpty());
     }
 
-    /**
-     * Returns the finding as human-readable text.
-     *
-     * @return a line, or several
-     */
+    /** {@return the finding as one or more lines of human-readable text} */
     public String describe() {
         String verdict = check.id() + " " + severity
                 + override.map(why -> " (overridden: " + why + ")").orElse("");

@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Internal, public only for another package of Quorate: decides whether a set of nodes can be stopped now. Every stop in an upgrade must
- * pass this check on fresh metadata. It delegates to {@link RestartSafety} and adds the brokers that the plan expects, because clusters
- * before Kafka 4.0 do not report fenced brokers. It has no side effects. If a set of running nodes is safe to stop, so is every subset.
+ * Decides whether a set of nodes can be stopped now. Every stop in an upgrade must pass this check on fresh metadata. It delegates to
+ * {@link RestartSafety} and adds the brokers that the plan expects, because clusters before Kafka 4.0 do not report fenced brokers. It has
+ * no side effects. If a set of running nodes is safe to stop, so is every subset. This type is internal; it is public only because another
+ * Quorate package uses it.
  *
  * @param era ZooKeeper or KRaft; the quorum is not checked in ZooKeeper mode
  * @param brokers the expected brokers; a missing one counts as down

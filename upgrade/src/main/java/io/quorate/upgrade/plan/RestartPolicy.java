@@ -14,22 +14,25 @@ import java.util.TreeSet;
  * @param isrMargin the number of in-sync replicas that must remain above {@code min.insync.replicas}, 0 or more. With 1, producers can
  *     continue even if a broker fails while another is restarting
  * @param quorumRule the requirement for the controller quorum
- * @param interruptibleTopics topics whose partitions may be offline, or refuse {@code acks=all}, while a node is down;
- *     for topics with replication factor 1, or as many replicas as {@code min.insync.replicas}
+ * @param interruptibleTopics topics whose partitions may be offline, or refuse {@code acks=all}, while a node is down. This is intended for
+ *     topics whose replication factor is 1 or equals {@code min.insync.replicas}
  */
 public record RestartPolicy(SafetyLevel level, int isrMargin, QuorumRule quorumRule, Set<String> interruptibleTopics) {
-    /** The default: all partitions stay healthy, no ISR margin, one voter more than the majority, and no interruptible topics. */
+    /**
+     * The default policy. It uses {@link SafetyLevel#ALL_PARTITIONS_STAY_HEALTHY} and {@link QuorumRule#MAJORITY_AND_ONE_MORE}, with no ISR
+     * margin and no interruptible topics.
+     */
     public static final RestartPolicy DEFAULT =
             new RestartPolicy(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 0, QuorumRule.MAJORITY_AND_ONE_MORE, Set.of());
 
     /** How many caught-up voters must remain while controllers are stopped. */
     public enum QuorumRule {
         /**
-         * One more than the majority, so that another controller can fail during the restart. A quorum of three has no spare voter, so it
-         * requires only the majority. This is the default.
+         * A majority plus one voter must remain, so that another controller can fail during the restart. A quorum of three has no spare
+         * voter, so it requires only the majority. This is the default.
          */
         MAJORITY_AND_ONE_MORE,
-        /** The majority. */
+        /** A majority of the voters must remain. */
         MAJORITY,
         /**
          * The quorum may be lost, so leaders and ISRs cannot change while the controller is down. Intended for clusters with one or two

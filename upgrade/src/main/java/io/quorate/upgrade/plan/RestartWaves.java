@@ -34,10 +34,10 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
     /**
      * Finds the waves, for a cluster in which every ISR is full.
      *
-     * @param state the cluster; sections needed: brokers, topics, topic configs
+     * @param state the cluster state, which must include brokers, topics and topic configs
      * @param brokers the brokers to restart
      * @param policy the safety policy for stopping nodes
-     * @param parallelism how many may be down at the same time
+     * @param parallelism how many brokers may be down at the same time
      * @return the waves; each broker is in exactly one
      */
     public static RestartWaves of(

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One pass over the nodes of a cluster.
+ * One pass of rolling restarts over the nodes of a cluster.
  *
  * @param purpose the purpose of the roll
  * @param version the release that is installed on every node; empty if the binaries are unchanged
- * @param change what changes in the properties file of all its nodes; see {@link UpgradePlan#change(Roll, int)} for one node
+ * @param change the change to the properties file of every node in the roll; see {@link UpgradePlan#change(Roll, int)} for one node
  * @param waves the nodes, in order; each node that is restarted is in one wave
  */
 public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange change, List<Wave> waves) {
     /** The purpose of a roll. */
     public enum Purpose {
-        /** Replaces the binaries; in ZooKeeper mode with {@code inter.broker.protocol.version} pinned to the old version. */
+        /** Replaces the binaries. In ZooKeeper mode, {@code inter.broker.protocol.version} is pinned to the old version. */
         BINARIES,
         /** ZooKeeper mode: unpins {@code inter.broker.protocol.version}, so that brokers use the new protocol. Cannot be rolled back. */
         PROTOCOL,
@@ -46,11 +46,7 @@ public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange
         waves = List.copyOf(waves);
     }
 
-    /**
-     * Returns the nodes in the order of the plan.
-     *
-     * @return the steps of all waves
-     */
+    /** {@return the steps of all waves, in the order of the plan} */
     public List<NodeStep> steps() {
         return waves.stream().flatMap(wave -> wave.steps().stream()).toList();
     }

@@ -7,20 +7,20 @@ package io.quorate.upgrade.plan;
  */
 public enum SafetyLevel {
     /**
-     * Nothing is checked, not even the quorum. Only for a cluster without clients: otherwise it causes outages and, with unclean leader
-     * election, data loss.
+     * Nothing is checked, not even the quorum. Use this level only for a cluster without clients: otherwise it causes outages and, with
+     * unclean leader election, data loss.
      */
     NONE,
     /** No node is unexpectedly down, and a majority of the quorum remains caught up. */
     READY_FOR_REQUESTS,
     /**
-     * Every partition that is available to {@code acks=all} now stays so. Partitions that are under min ISR already are
-     * ignored, even those with a replica on the nodes, as long as they keep a leader.
+     * Every partition that accepts {@code acks=all} writes now continues to accept them. Partitions that are under min ISR already are
+     * ignored, even those with a replica on the nodes being stopped, as long as they keep a leader.
      */
     HEALTHY_PARTITIONS_STAY_HEALTHY,
     /**
-     * In addition, no partition with a replica on the nodes is under min ISR already: taking another of its replicas away would delay its
-     * recovery. The default.
+     * In addition, no partition with a replica on the nodes being stopped is under min ISR already: taking another of its replicas away
+     * would delay its recovery. The default.
      */
     ALL_PARTITIONS_STAY_HEALTHY,
     /** In addition, every partition of the cluster has its full ISR. */

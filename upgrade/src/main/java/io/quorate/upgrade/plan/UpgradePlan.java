@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps of an upgrade or a rolling restart, and whether they can be started. Immutable; planning changes nothing in the cluster.
  *
- * <p>The order of the nodes is a forecast. The order is fixed between roles; which brokers share a wave, and which controller is the
- * active one and therefore last, is decided again before every stop.
+ * <p>The order of the nodes is a forecast. The order of the roles is fixed. Before every stop, the run decides again which brokers restart
+ * together, and checks which controller is active, because that controller restarts last.
  */
 public final class UpgradePlan implements Plan {
     private final String clusterId;
@@ -122,7 +122,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the feature levels to raise afterwards, in order. Empty with ZooKeeper, for patch releases and for restarts.
+     * Returns the feature levels to raise after the restarts, in order. The list is empty in ZooKeeper mode, for patch releases and for
+     * restarts.
      *
      * @return the steps
      */
@@ -135,17 +136,17 @@ public final class UpgradePlan implements Plan {
         return pointOfNoReturn;
     }
 
-    /** {@return what the preflight checks found} */
+    /** {@return the findings of the preflight checks} */
     public PreflightReport preflight() {
         return preflight;
     }
 
-    /** {@return the predicted and the minimum number of rounds in one roll} */
+    /** {@return the predicted and the minimum number of waves in one roll} */
     public RoundCount rounds() {
         return rounds;
     }
 
-    /** {@return the rollback that applies after any part of the first roll, before anything is finalized} */
+    /** {@return the rollback that applies during or after the first roll, before anything is finalized} */
     public Rollback rollbackBeforeFinalization() {
         return rollbackBefore;
     }
@@ -175,7 +176,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns what the request changes on one node: the changes for every node, for its role and for the node itself.
+     * Returns the config change that the request makes on one node. It combines the changes for every node, for its role and for the node
+     * itself.
      *
      * @param nodeId the node
      * @return the change; empty for a node that is not restarted
@@ -186,7 +188,7 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns what one roll changes on one node, including the changes that the upgrade needs.
+     * Returns the config change that one roll makes on one node, including the changes that the upgrade needs.
      *
      * @param roll a roll of this plan or of its rollback
      * @param nodeId a node of that roll
@@ -201,7 +203,7 @@ public final class UpgradePlan implements Plan {
         return Changes.merge(Changes.merge(roll.change(), change(nodeId)), ConfigChange.of(needed, Set.of()));
     }
 
-    /** {@return the gate that every stop of this plan must pass} */
+    /** {@return the safety check that must pass before this plan stops any node} */
     public RestartGate gate() {
         return new RestartGate(era, brokerIds(), request.policy());
     }
@@ -223,9 +225,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and
-     * {@code text}. See {@code docs/json.md}.
-     * This form is for display; {@code UpgradePlanJson} writes one that can be read back and started.
+     * Returns the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and {@code text}. See
+     * {@code docs/json.md}. This form is for display; {@code UpgradePlanJson} writes a form that can be read back and started.
      *
      * @return the JSON
      */
@@ -307,25 +308,26 @@ public final class UpgradePlan implements Plan {
     /**
      * Returns the values that the config changes replace in the brokers' files, as far as the brokers reported them.
      *
-     * @return by {@code NODE_ID/KEY}; {@code not set} where the file lacks the key
+     * @return the values, keyed by {@code NODE_ID/KEY}; a value is {@code not set} where the file lacks the key
      */
     public Map<String, String> previousSettings() {
         return previousSettings;
     }
 
     /**
-     * Returns the pins that the run changes together with the files. A pin is a dynamic {@code log.retention.ms} or {@code log.roll.ms}
-     * that equals the time in a broker's file. If brokers that share the cluster's pin end with different times, each changed broker
-     * gets its own. A plan that an earlier release saved changes none.
+     * Returns the dynamic configs (pins) that the run changes together with the properties files. A pin is a dynamic
+     * {@code log.retention.ms} or {@code log.roll.ms} whose value equals the time set in a broker's file. If brokers share a cluster-wide
+     * pin but their files end up with different times, each changed broker gets a per-broker pin. A plan that an earlier Quorate release
+     * saved changes no pins.
      *
-     * @return {@code FROM -> TO} in milliseconds, by {@code cluster/KEY} or {@code NODE_ID/KEY}
+     * @return each change as {@code FROM -> TO} in milliseconds, keyed by {@code cluster/KEY} or {@code NODE_ID/KEY}
      */
     public Map<String, String> pinChanges() {
         return pinChanges;
     }
 
     /**
-     * {@return the same plan with its {@link #previousSettings()}, which {@code Upgrades.plan} sets}
+     * {@return a copy of this plan with the given {@link #previousSettings()}; {@code Upgrades.plan} already sets them}
      * @param settings the values
      */
     @CheckReturnValue
@@ -346,8 +348,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns a key for comparing plans: cluster, nodes, chosen nodes, target, config changes and feature levels. It omits the order of the nodes, which
-     * depends on the state of the cluster.
+     * Returns a key for comparing plans. The key covers the cluster, its nodes, the nodes chosen for restart, the target, config changes
+     * and feature levels. It omits the order of the nodes, which depends on the state of the cluster.
      *
      * @return the key, on one line
      */
@@ -442,7 +444,7 @@ public final class UpgradePlan implements Plan {
         }
 
         /**
-         * Sets the levels to raise. If not set, there are none.
+         * Sets the feature levels to raise. If not set, there are none.
          *
          * @param value the steps, in order
          * @return this builder
@@ -475,7 +477,7 @@ public final class UpgradePlan implements Plan {
         }
 
         /**
-         * Sets the pins to change. If not set, there are none.
+         * Sets the dynamic configs to change. If not set, there are none.
          *
          * @param value as in {@link UpgradePlan#pinChanges()}
          * @return this builder
@@ -486,7 +488,7 @@ public final class UpgradePlan implements Plan {
         }
 
         /**
-         * Sets how many rounds a roll takes. If not set, {@link #build} fails.
+         * Sets how many waves a roll takes. If not set, {@link #build} fails.
          *
          * @param value the count
          * @return this builder

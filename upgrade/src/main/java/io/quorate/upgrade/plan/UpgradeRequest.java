@@ -67,10 +67,11 @@ public final class UpgradeRequest {
     }
 
     /**
-     * Returns a builder for the restart step of a topology change. Each of its nodes gets a {@link ConfigChange}, which is validated, read
-     * back and reverted like any other. Do not replace their properties files first, because a revert needs the old ones.
+     * Returns a builder for the restart step of a topology change. Each node of that step gets a {@link ConfigChange}, which is validated,
+     * read back and reverted like any other config change. Do not replace the nodes' properties files first, because a revert needs the old
+     * ones.
      *
-     * @param change the change, whose earlier steps have ended
+     * @param change the topology change; the steps before its restart step must be complete
      * @return the builder, with {@link Builder#onlyNodes} and a change for each node
      * @throws IllegalArgumentException if the change has no such step
      */
@@ -132,7 +133,7 @@ public final class UpgradeRequest {
     }
 
     /**
-     * Returns whether {@link Builder#onlyNodes} allows the restart of a node. The rolls of the plan say which are restarted.
+     * Returns whether {@link Builder#onlyNodes} allows the restart of a node. The rolls of the plan say which nodes are actually restarted.
      *
      * @param nodeId the node
      * @return {@code false} if only other nodes were chosen
@@ -244,7 +245,7 @@ public final class UpgradeRequest {
          * <p>A second call replaces the first, unlike {@link #alsoFinalize}, which adds. To change several settings, put them in one
          * change: {@code ConfigChange.of(Map.of("num.io.threads", "16", "num.network.threads", "6"), Set.of())}.
          *
-         * @param value the change, which replaces an earlier one for every node
+         * @param value the change for all nodes; it replaces the change of an earlier call
          * @return this builder
          */
         public Builder change(ConfigChange value) {
@@ -253,9 +254,10 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets the changes for the nodes of one role. They take precedence over those for every node. A combined node gets the changes
-         * for {@code BROKER} and {@code CONTROLLER}, and those for {@code COMBINED} take precedence over both. If not set, there are none.
-         * A restart with such a change leaves out the dedicated controllers that get none, unless {@link #onlyNodes} names them.
+         * Sets the changes for the nodes of one role. They take precedence over those for every node. A combined node gets the changes for
+         * {@code BROKER} and {@code CONTROLLER}, and those for {@code COMBINED} take precedence over both. By default, there are no changes
+         * by role. A rolling restart that has a change for a role skips the dedicated controllers that get no change, unless
+         * {@link #onlyNodes} names them.
          *
          * @param role the role; the plan is refused if it restarts no such node
          * @param value the change, which replaces an earlier one for that role
@@ -284,7 +286,7 @@ public final class UpgradeRequest {
          *
          * @param nodeIds the nodes, which replace those of an earlier call; the plan is refused if the cluster lacks one of them
          * @return this builder
-         * @throws IllegalArgumentException if there are none
+         * @throws IllegalArgumentException if the set is empty
          * @throws IllegalStateException if this is an upgrade, which must reach every node
          */
         public Builder onlyNodes(Set<Integer> nodeIds) {
@@ -311,9 +313,9 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Adds an opt-in feature to finalize: {@code eligible.leader.replicas.version}, because it can change the effective {@code
-         * min.insync.replicas}, and {@code kraft.version}, because it permanently makes the quorum dynamic. If not set, they are
-         * unchanged.
+         * Adds an opt-in feature to finalize. {@code eligible.leader.replicas.version} is opt-in because it can change the effective
+         * {@code min.insync.replicas}. {@code kraft.version} is opt-in because it permanently makes the quorum dynamic. By default, neither
+         * feature is changed.
          *
          * @param feature the feature name
          * @return this builder

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The inputs of an upgrade plan: the cluster state, and what its nodes and clients report. Immutable. */
+/** The inputs of an upgrade plan: the cluster state, and the facts that its nodes and clients report. Immutable. */
 public final class UpgradeSurvey {
     private final ClusterState state;
     private final Era era;
@@ -90,11 +90,7 @@ public final class UpgradeSurvey {
         return new Builder(state, era);
     }
 
-    /**
-     * Returns the cluster state.
-     *
-     * @return the observed state
-     */
+    /** {@return the observed cluster state} */
     public ClusterState state() {
         return state;
     }
@@ -104,11 +100,7 @@ public final class UpgradeSurvey {
         return era;
     }
 
-    /**
-     * Returns the release of every node.
-     *
-     * @return versions by node id, including unknown ones
-     */
+    /** {@return the release of every node by node id, including unknown releases} */
     public Map<Integer, DetectedVersion> versions() {
         return versions;
     }
@@ -120,20 +112,12 @@ public final class UpgradeSurvey {
                 .min(Comparator.naturalOrder());
     }
 
-    /**
-     * Returns the inter-broker protocol version of each broker.
-     *
-     * @return protocols by node id; empty in KRaft mode
-     */
+    /** {@return the inter-broker protocol version of each broker by node id; empty in KRaft mode} */
     public Map<Integer, InterBrokerProtocol> protocols() {
         return protocols;
     }
 
-    /**
-     * Returns the facts that the hosts report.
-     *
-     * @return facts by node id; empty without a lifecycle
-     */
+    /** {@return the facts that the hosts report, by node id; empty without a lifecycle} */
     public Map<Integer, HostFacts> hosts() {
         return hosts;
     }
@@ -148,7 +132,10 @@ public final class UpgradeSurvey {
         return hostLimits;
     }
 
-    /** {@return by node id, why the target cannot be installed, or nothing if it can; empty without a lifecycle or a target} */
+    /**
+     * {@return for each node id, the reason why the target release cannot be installed, if there is one. The map is empty if the survey was
+     * made without a lifecycle or without a target}
+     */
     public Map<Integer, Observed<Optional<String>>> installObstacles() {
         return installObstacles;
     }
@@ -192,16 +179,16 @@ public final class UpgradeSurvey {
     }
 
     /**
-     * Returns the controllers that run with {@code zookeeper.metadata.migration.enable}: while there is one, the migration
-     * from ZooKeeper to KRaft is not finalized.
+     * Returns the controllers that run with {@code zookeeper.metadata.migration.enable}. As long as any controller has this setting, the
+     * migration from ZooKeeper to KRaft is not finalized.
      *
-     * @return their node ids; a gap for each controller that did not report the setting
+     * @return their node ids, with a gap for each controller that did not report the setting
      */
     public Observed<Set<Integer>> migratingControllers() {
         return migratingControllers;
     }
 
-    /** {@return the registered controllers, including former ones; read only for an upgrade} */
+    /** {@return the registered controllers, including former ones; they are read only when planning an upgrade} */
     public Observed<Set<Integer>> registeredControllers() {
         return registeredControllers;
     }
@@ -211,12 +198,15 @@ public final class UpgradeSurvey {
         return changeObstacles;
     }
 
-    /** {@return by broker and key, the values from all sources in order of precedence; read only if the request changes settings} */
+    /**
+     * {@return the config values from all sources, by broker id and key, in order of precedence. They are read only if the request changes
+     * settings}
+     */
     public Map<Integer, Map<String, List<ConfigValue>>> brokerSettings() {
         return brokerSettings;
     }
 
-    /** {@return by topic, the earliest timestamp at the start of a partition; empty topics are left out} */
+    /** {@return for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out} */
     public Observed<Map<String, Instant>> oldestRecords() {
         return oldestRecords;
     }
@@ -333,7 +323,7 @@ public final class UpgradeSurvey {
         /**
          * Sets why the target cannot be installed. If not set, the plan warns that this was not checked.
          *
-         * @param byNode the reason by node id, or nothing where it can be installed
+         * @param byNode the reason by node id, or an empty {@code Optional} if the target can be installed
          * @return this builder
          */
         public Builder installObstacles(Map<Integer, Observed<Optional<String>>> byNode) {
@@ -342,7 +332,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the consumer groups. If not set, the section is unavailable.
+         * Sets the consumer groups. If not set, the survey reports this data as unavailable.
          *
          * @param section their ids
          * @return this builder
@@ -364,9 +354,9 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the transactions that have been open for too long. If not set, the section is unavailable.
+         * Sets the transactions that have been open for too long. If not set, the survey reports this data as unavailable.
          *
-         * @param section a sentence for each
+         * @param section one sentence for each transaction
          * @return this builder
          */
         public Builder hangingTransactions(Observed<List<String>> section) {
@@ -375,7 +365,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the cluster's produce traffic. If not set, the section is unavailable.
+         * Sets the cluster's produce traffic. If not set, the survey reports this data as unavailable.
          *
          * @param section the traffic
          * @return this builder
@@ -386,7 +376,8 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the topics with record timestamps more than an hour in the future. If not set, the plan only warns of such records.
+         * Sets the topics with record timestamps more than an hour in the future. If not set, the plan gives only a general warning about
+         * such records.
          *
          * @param section their names
          * @return this builder
@@ -408,8 +399,8 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the controllers that run with {@code zookeeper.metadata.migration.enable}. If not set, the section is
-         * unavailable, and preflight warns where that matters.
+         * Sets the controllers that run with {@code zookeeper.metadata.migration.enable}. If not set, the survey reports this data as
+         * unavailable, and the preflight warns if the cluster could have an unfinished migration.
          *
          * @param section their node ids
          * @return this builder
@@ -442,7 +433,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the values that brokers have from all sources. If not set, only the effective values in the state are known.
+         * Sets the brokers' config values from all sources. If not set, only the effective values in the state are known.
          *
          * @param byBroker the values of each key, highest precedence first
          * @return this builder
@@ -453,10 +444,10 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets how old the records of each topic are. If not set, the plan only warns of settings that could delete or reject
-         * records, and its run checks them before the first stop.
+         * Sets how old the records of each topic are. If not set, the plan only warns of settings that could delete or reject records, and
+         * its run checks those settings before the first stop.
          *
-         * @param section by topic, the earliest timestamp at the start of a partition; without empty topics
+         * @param section for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out
          * @return this builder
          */
         public Builder oldestRecords(Observed<Map<String, Instant>> section) {

@@ -9,7 +9,7 @@ public enum RunControl {
     PAUSING,
     /** The run is paused until it is resumed. Every node is up. */
     PAUSED,
-    /** The run is waiting for approval after the first node of a role. Every node is up. */
+    /** The run is waiting for approval after restarting the first node of a role. Every node is up. */
     AWAITING_APPROVAL,
     /** The run is waiting until the next nodes can be stopped safely. */
     AT_GATE

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  * Stops, updates and starts the child processes of a {@link TestCluster}, to rehearse an upgrade; see docs/upgrades/rehearsal.md. Needs
  * {@code io.quorate:quorate-testkit} on the class path. Releases are fetched with the user's Maven settings when the upgrade is planned.
  *
- * <p>Fencing tokens and kept settings are held in this object, so use one for all runs on a cluster. Thread-safe.
+ * <p>Fencing tokens and saved settings are held in this object, so use the same instance for all runs on a cluster. Thread-safe.
  */
 public final class TestClusterLifecycle implements BrokerLifecycle {
     private static final Pattern SNAPSHOT = Pattern.compile("(\\d{20})-\\d{10}\\.checkpoint");
@@ -167,7 +167,10 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         cluster.launch(nodeId);
     }
 
-    /** Supports migration. Add the controllers with {@link TestCluster#placeNode} first, so that their ports are known. */
+    /**
+     * Returns empty, because this lifecycle supports migration. Add the controllers with {@link TestCluster#placeNode} first, so that their
+     * ports are known.
+     */
     @Override
     public Optional<String> migrationObstacle() {
         return Optional.empty();

@@ -35,8 +35,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * Rehearses a {@link ZooKeeperMigration} on a {@link TestCluster} whose brokers run Kafka 3.9 with ZooKeeper. It supplies the
- * request, controllers of Kafka 3.9.2, their client and the ZooKeeper shell.
+ * Rehearses a {@link ZooKeeperMigration} on a {@link TestCluster} whose brokers run Kafka 3.9 with ZooKeeper. It supplies the request,
+ * controllers that run Kafka 3.9.2, an admin client for those controllers, and the ZooKeeper shell.
  *
  * <p>Pass {@link #plan()} to the migration that {@link #using(Upgrades)} returns. Create only one instance for a cluster. Not
  * thread-safe.
@@ -56,7 +56,7 @@ public final class TestClusterMigration {
     private final Set<Integer> brokers;
 
     /**
-     * Adds controllers with ids from 101 to the cluster, without starting them.
+     * Adds controllers to the cluster, without starting them. Their ids start at 101.
      *
      * @param cluster a cluster with ZooKeeper
      * @param lifecycle stops and starts its nodes, usually a {@link TestClusterLifecycle}
@@ -157,18 +157,14 @@ public final class TestClusterMigration {
                 .orElseThrow(() -> new IllegalStateException(signs.doubts().toString()));
     }
 
-    /**
-     * Observes the cluster and plans the migration.
-     *
-     * @return the plan
-     */
+    /** {@return the migration plan, made from a fresh observation of the cluster} */
     public MigrationPlan plan() {
         return MigrationPlan.of(
                 observer().lifecycle(lifecycle).zooKeeper(zooKeeper).build().observe(), request);
     }
 
     /**
-     * Returns the migration, with the lifecycle, journal and settings of an entry point.
+     * Returns the migration, with the lifecycle, journal and settings of the given {@link Upgrades}.
      *
      * @param upgrades the upgrades of this cluster
      * @return the migration

@@ -15,7 +15,7 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
     /**
      * Checks that the parts agree.
      *
-     * @throws IllegalArgumentException if {@code exact} is of another minor release than {@code line}
+     * @throws IllegalArgumentException if {@code exact} does not belong to the minor release {@code line}
      */
     public DetectedVersion {
         if (exact.isPresent() && !exact.map(KafkaVersion::line).equals(line)) {

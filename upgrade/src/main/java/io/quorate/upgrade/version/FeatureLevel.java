@@ -14,11 +14,11 @@ package io.quorate.upgrade.version;
 public record FeatureLevel(String feature, int level, int defaultFrom, int needs, Handling handling, String note) {
     /** How an upgrade treats a level. */
     public enum Handling {
-        /** It is finalized with the others, and can be lowered again. */
+        /** The level is finalized by default, and can be lowered again. */
         USUAL,
-        /** It is finalized only on request, and can be lowered again. */
+        /** The level is finalized only on request, and can be lowered again. */
         ON_REQUEST,
-        /** It is finalized only on request, and can never be lowered. */
+        /** The level is finalized only on request, and can never be lowered. */
         ON_REQUEST_IRREVERSIBLE
     }
 }

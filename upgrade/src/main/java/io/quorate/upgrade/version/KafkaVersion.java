@@ -53,7 +53,7 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     /**
      * Returns the minor release that this is a patch of.
      *
-     * @return for example 4.3 of 4.3.1
+     * @return for example 4.3 for version 4.3.1
      */
     public ReleaseLine line() {
         return new ReleaseLine(major, minor);

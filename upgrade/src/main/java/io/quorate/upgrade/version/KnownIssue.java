@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param id the issue id, for example {@code KAFKA-15353}
  * @param instead the first release with the fix
  * @param what a description of the bug
- * @param upgradeFromBefore if present, only upgrades from a release older than this one are affected; if empty, every cluster is
+ * @param upgradeFromBefore if present, only upgrades from a release older than this one are affected; if empty, every cluster is affected
  */
 public record KnownIssue(
         KafkaVersion from,

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A minor release of Kafka with all its patch releases, for example 4.3. The Kafka protocol reveals only this much of a node's version,
+ * A minor release of Kafka with all its patch releases, for example 4.3. The Kafka protocol reveals only this part of a node's version,
  * because patch releases do not change the protocol.
  *
  * @param major the major number; at least 1

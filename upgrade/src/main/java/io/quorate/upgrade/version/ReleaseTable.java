@@ -147,11 +147,7 @@ public final class ReleaseTable {
         return true;
     }
 
-    /**
-     * Returns the levels of features other than {@code metadata.version}, the earliest first.
-     *
-     * @return the levels
-     */
+    /** {@return the levels of features other than {@code metadata.version}, the earliest first} */
     public List<FeatureLevel> features() {
         return features;
     }
@@ -193,7 +189,7 @@ public final class ReleaseTable {
         private Builder() {}
 
         /**
-         * Adds or replaces a minor release. A release that is not in the table cannot be an upgrade target, except for a later minor
+         * Adds or replaces a minor release. A release that is not in the table cannot be an upgrade target. The exception is a later minor
          * release of the newest major version, which is planned like the newest known release.
          *
          * @param facts the facts about the release

@@ -36,7 +36,7 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Adds a StatefulSet with {@code updateStrategy: OnDelete}. If not set, {@link #build()} fails.
+     * Adds a StatefulSet with {@code updateStrategy: OnDelete}. If no StatefulSet is added, {@link #build()} fails.
      *
      * @param name its name
      * @param firstNodeId {@code node.id} of its first pod, whose ordinal is {@code spec.ordinals.start} or 0; the other ids are consecutive

@@ -44,7 +44,7 @@ public final class MigrationObserver {
      *
      * @param admin an admin client for the brokers; the caller closes it
      * @param request the new controllers and the migration settings
-     * @param controllers creates a client with {@code bootstrap.controllers}; the observer closes each one
+     * @param controllers creates a client with {@code bootstrap.controllers}; the observer closes each client that it creates
      * @return the builder
      */
     public static Builder builder(Admin admin, MigrationRequest request, Supplier<Admin> controllers) {
@@ -151,7 +151,7 @@ public final class MigrationObserver {
     /**
      * Queries each node only for the indicators that determine the migration phase.
      *
-     * @param brokers the ids of the cluster's brokers; those that do not respond are reported as unseen
+     * @param brokers the ids of the cluster's brokers; those that do not respond are reported in {@link MigrationSigns#unseen()}
      * @return the migration state that each node reports
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -248,7 +248,8 @@ public final class MigrationObserver {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic, where that cannot be checked. Topics known to be hidden are still refused.
+         * Assumes that the principal may describe every topic when Quorate cannot verify this. A run is still refused if topics are known
+         * to be hidden from the principal.
          *
          * @return this builder
          */
@@ -257,11 +258,7 @@ public final class MigrationObserver {
             return this;
         }
 
-        /**
-         * Returns the observer.
-         *
-         * @return an observer
-         */
+        /** {@return the observer} */
         public MigrationObserver build() {
             return new MigrationObserver(this);
         }

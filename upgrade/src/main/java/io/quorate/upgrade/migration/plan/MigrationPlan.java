@@ -46,29 +46,17 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
         return new MigrationPlan(survey, request, MigrationPreflight.check(survey, request));
     }
 
-    /**
-     * Returns the id of the cluster.
-     *
-     * @return the id
-     */
+    /** {@return the id of the cluster} */
     public String clusterId() {
         return survey.cluster().state().clusterId();
     }
 
-    /**
-     * Returns the brokers.
-     *
-     * @return node ids in ascending order
-     */
+    /** {@return the ids of the brokers, in ascending order} */
     public Set<Integer> brokerIds() {
         return survey.brokerIds();
     }
 
-    /**
-     * Returns the settings of each node in each phase.
-     *
-     * @return the settings
-     */
+    /** {@return the settings of each node in each phase} */
     public MigrationSettings settings() {
         return new MigrationSettings(request, survey.settings());
     }

@@ -44,11 +44,7 @@ public final class MigrationRequest {
         return new Builder(controllers);
     }
 
-    /**
-     * Returns the controller endpoints.
-     *
-     * @return endpoints by node id
-     */
+    /** {@return the controller endpoints by node id} */
     public Map<Integer, Endpoint> controllers() {
         return new TreeMap<>(controllers);
     }
@@ -64,20 +60,12 @@ public final class MigrationRequest {
                 .collect(Collectors.joining(","));
     }
 
-    /**
-     * Returns the name of the controllers' listener.
-     *
-     * @return the name
-     */
+    /** {@return the name of the controllers' listener} */
     public String listener() {
         return listener;
     }
 
-    /**
-     * Returns the security protocol of the controllers' listener.
-     *
-     * @return for example {@code SASL_SSL}
-     */
+    /** {@return the security protocol of the controllers' listener, for example {@code SASL_SSL}} */
     public String protocol() {
         return protocol;
     }
@@ -100,20 +88,12 @@ public final class MigrationRequest {
         return brokerSettings;
     }
 
-    /**
-     * Returns the safety policy for stopping nodes.
-     *
-     * @return the policy
-     */
+    /** {@return the safety policy for stopping nodes} */
     public RestartPolicy policy() {
         return policy;
     }
 
-    /**
-     * Returns the overridden preflight checks, each with its reason.
-     *
-     * @return reasons by check
-     */
+    /** {@return the overridden preflight checks, each with its reason} */
     public Map<PreflightCheck, String> overrides() {
         return overrides;
     }
@@ -169,9 +149,9 @@ public final class MigrationRequest {
         }
 
         /**
-         * Adds a setting for every controller: {@code log.dirs}, key stores, {@code zookeeper.*} security matching the brokers,
-         * {@code authorizer.class.name} and {@code super.users}, {@code password.encoder.secret}. By default, only the settings that the
-         * migration itself needs are applied.
+         * Adds a setting for every controller. Examples are {@code log.dirs}, key stores, the same {@code zookeeper.*} security settings as
+         * the brokers have, {@code authorizer.class.name}, {@code super.users} and {@code password.encoder.secret}. By default, only the
+         * settings that the migration itself needs are applied.
          *
          * @param key the Kafka config key
          * @param value its value
@@ -183,8 +163,9 @@ public final class MigrationRequest {
         }
 
         /**
-         * Adds a setting that every broker needs to connect to the controllers, for example {@code sasl.mechanism.controller.protocol}. It
-         * applies from the restart in migration mode. By default, only the settings that the migration itself needs are applied.
+         * Adds a setting that every broker needs to connect to the controllers, for example {@code sasl.mechanism.controller.protocol}. The
+         * setting takes effect when the broker restarts in migration mode. By default, only the settings that the migration itself needs
+         * are applied.
          *
          * @param key the Kafka config key
          * @param value its value
@@ -222,11 +203,7 @@ public final class MigrationRequest {
             return this;
         }
 
-        /**
-         * Returns the request.
-         *
-         * @return an immutable request
-         */
+        /** {@return the immutable request} */
         public MigrationRequest build() {
             return new MigrationRequest(this);
         }

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * How the settings of each node change from phase to phase. A rollback normally restores saved files. The reverse changes
- * here are for a migration that was started without Quorate, where no files were saved.
+ * Describes how the settings of each node change from phase to phase. A rollback normally restores the saved properties files.
+ * {@link #backToMigration} and {@link #backToZooKeeper} are for a migration that was started without Quorate, where no files were saved.
  */
 public final class MigrationSettings {
     /** The config key that enables migration on a node. */
@@ -67,11 +67,7 @@ public final class MigrationSettings {
         return ConfigChange.of(set, Set.of());
     }
 
-    /**
-     * Returns the change that removes a controller's ZooKeeper and migration settings at finalization.
-     *
-     * @return the change
-     */
+    /** {@return the change that removes a controller's ZooKeeper and migration settings at finalization} */
     public ConfigChange finalized() {
         Set<String> unset = new TreeSet<>(List.of(CONNECT, FLAG, "inter.broker.listener.name"));
         request.controllerSettings().keySet().stream()
@@ -84,7 +80,7 @@ public final class MigrationSettings {
      * Returns the change that switches a broker from ZooKeeper mode into migration mode.
      *
      * @param nodeId the broker id
-     * @param protocol the release line of all nodes
+     * @param protocol the {@code inter.broker.protocol.version}, which is the minor release that all nodes run
      * @return the change
      */
     public ConfigChange intoMigration(int nodeId, String protocol) {
@@ -119,10 +115,10 @@ public final class MigrationSettings {
 
     /**
      * Returns the change that switches a broker from KRaft mode back into migration mode if its former settings were not saved. The
-     * {@code zookeeper.*} and {@code password.encoder.secret} settings are those that the request gives the controllers.
+     * {@code zookeeper.*} and {@code password.encoder.secret} settings are copied from the request's controller settings.
      *
      * @param nodeId the broker id
-     * @param protocol the release line of all nodes
+     * @param protocol the {@code inter.broker.protocol.version}, which is the minor release that all nodes run
      * @param zooKeeper {@code zookeeper.connect}
      * @return the change
      */

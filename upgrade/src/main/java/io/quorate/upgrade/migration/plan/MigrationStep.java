@@ -7,8 +7,8 @@ import io.quorate.upgrade.migration.state.MigrationSigns;
 import java.util.Optional;
 
 /**
- * The steps between the phases. The next step depends only on the state of the cluster, so a new coordinator can take over
- * wherever the previous one was killed.
+ * The steps that take a migration from one phase to the next. The next step depends only on the state of the cluster, so a new upgrade
+ * coordinator can take over wherever the previous one was killed.
  */
 public enum MigrationStep {
     /** Controllers get their settings, their storage is formatted, and they start. */
@@ -72,11 +72,7 @@ public enum MigrationStep {
         };
     }
 
-    /**
-     * Returns the step as human-readable text.
-     *
-     * @return a description of the step
-     */
+    /** {@return the step as human-readable text} */
     public String describe() {
         return description;
     }

@@ -18,7 +18,8 @@ import java.util.TreeSet;
  * @param cluster the cluster state that the brokers report
  * @param signs the migration state that each node reports
  * @param settings the static settings of the brokers, by node id
- * @param obstacle what prevents every part of a migration: an unsuitable lifecycle, or a ZooKeeper or quorum of another cluster
+ * @param obstacle the reason why the migration can be neither started, finalized nor rolled back, if there is one. For example, the
+ *     lifecycle does not support migrations, or ZooKeeper or the controller quorum belongs to another cluster
  * @param note the data of the {@code /migration} znode, if it exists
  */
 public record MigrationSurvey(

@@ -6,13 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The static settings that a broker reports. For a secret, it reports only that it is set.
+ * The static settings that a broker reports. For a secret, the broker reports only that a value is set.
  *
- * @param values effective values by key, without secrets; for a setting that controllers inherit, without a cluster-wide dynamic value
+ * @param values effective values by key, without secrets. For a setting that the controllers inherit from the brokers, a cluster-wide
+ *     dynamic value is ignored
  * @param inFile the keys in the broker's properties file, including those of secrets
  */
 public record NodeSettings(Map<String, String> values, Set<String> inFile) {
-    /** Copies both. */
+    /** Copies the values and the keys. */
     public NodeSettings {
         values = Map.copyOf(values);
         inFile = Set.copyOf(inFile);

@@ -13,20 +13,21 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The plan that takes a ZooKeeper cluster to Kafka 4. It has three parts. You can stop after any of them, and each is
- * planned from the state of the cluster at that time. Immutable; planning changes nothing.
+ * The plan that takes a ZooKeeper cluster to Kafka 4. It has three parts: an upgrade to the bridge release 3.9.2, the migration to KRaft,
+ * and an upgrade to the target. You can stop after any of them, and each is planned from the state of the cluster at that time. Immutable;
+ * planning changes nothing.
  *
  * @param target the release to upgrade to
  * @param part which part is next
  * @param upgrade the next upgrade, either to the bridge release or to the target; empty if the migration is next
- * @param migration the migration plan; the first part may resolve what currently blocks it
+ * @param migration the migration plan; if it is blocked now, the upgrade to the bridge release may remove the cause
  */
 public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> upgrade, MigrationPlan migration) {
     /** The parts, in order. */
     public enum Part {
-        /** An upgrade to 3.9.2, finalized. */
+        /** An upgrade to 3.9.2, including its finalization. */
         BRIDGE,
-        /** The migration from ZooKeeper to KRaft, finalized. */
+        /** The migration from ZooKeeper to KRaft, including its finalization. */
         MIGRATION,
         /** An upgrade to the target. */
         UPGRADE
@@ -84,11 +85,7 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
         };
     }
 
-    /**
-     * Returns the target release of the next part.
-     *
-     * @return the release; empty if the migration is next
-     */
+    /** {@return the target release of the next part; empty if the migration is next} */
     public Optional<KafkaVersion> next() {
         return next(part, target);
     }

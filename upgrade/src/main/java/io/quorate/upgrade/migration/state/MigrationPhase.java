@@ -27,7 +27,7 @@ public enum MigrationPhase {
             "some brokers run in KRaft mode",
             "KRaft brokers restart in migration mode, then the rollback"
                     + " continues as in phase 3: up to two restarts per broker."),
-    /** No broker uses ZooKeeper, and the controllers still write to it: the last phase that can be rolled back. */
+    /** No broker uses ZooKeeper, and the controllers still write to it. This is the last phase that can be rolled back. */
     DUAL_WRITE(
             5,
             "every broker runs in KRaft mode, and metadata is still written to ZooKeeper",
@@ -47,7 +47,7 @@ public enum MigrationPhase {
     }
 
     /**
-     * Returns what a rollback does from this phase.
+     * Returns a description of the rollback from this phase.
      *
      * @return a sentence or two
      */

@@ -11,12 +11,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What each node reports about itself during a migration. Cluster-wide answers are unreliable then, because they depend on
- * which broker is asked.
+ * The state that each node reports about itself during a migration. Cluster-wide answers are unreliable during a migration, because they
+ * depend on which broker is asked.
  *
  * @param brokers the mode of each broker that responded
  * @param controllers each controller that responded, and whether it runs with {@code zookeeper.metadata.migration.enable}
- * @param state {@code ZkMigrationState} of the active controller, if JMX is available: 1 dual write, 2 waiting, 3 finalized
+ * @param state {@code ZkMigrationState} of the active controller, if JMX is available: 1 means dual write, 2 means waiting, and 3 means
+ *     finalized
  * @param copied whether the controllers know the topics of the brokers; empty if that could not be determined
  * @param unseen nodes that did not respond, each with the reason
  */
@@ -53,7 +54,8 @@ public record MigrationSigns(
     }
 
     /**
-     * Returns the controllers that would finalize the migration if they became active.
+     * Returns the controllers that run without {@code zookeeper.metadata.migration.enable}. Such a controller would finalize the migration
+     * if it became active.
      *
      * @return node ids in ascending order
      */
@@ -68,7 +70,7 @@ public record MigrationSigns(
     }
 
     /**
-     * Returns why the phase is unknown: contradictions, and nodes that did not respond.
+     * Returns the reasons why the phase is unknown: nodes contradict each other, or did not respond.
      *
      * @return the reasons; empty if {@link #phase()} is known
      */
@@ -137,11 +139,7 @@ public record MigrationSigns(
         return state.isPresent() ? state.getAsInt() == DUAL_WRITE : copied.orElse(false);
     }
 
-    /**
-     * Returns the reported state as human-readable text.
-     *
-     * @return a line
-     */
+    /** {@return the reported state as one line of human-readable text} */
     public String describe() {
         Map<Integer, String> modes = new TreeMap<>();
         brokers.forEach((node, mode) -> modes.put(node, mode.describe()));

@@ -26,7 +26,7 @@ public final class ZooKeeperTexts {
 
     /**
      * Returns the metadata log offset up to which ZooKeeper is in sync. The active controller writes it after every change, including
-     * changes that do not affect ZooKeeper ({@code KRaftMigrationDriver} of 3.9.2).
+     * changes that do not affect ZooKeeper (see {@code KRaftMigrationDriver} in Kafka 3.9.2).
      *
      * @param migration the text of {@code /migration}; empty if there is none
      * @return the offset; empty before the metadata was copied
