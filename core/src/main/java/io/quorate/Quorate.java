@@ -54,10 +54,10 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>{@link #observe}, {@link #health}, {@link #topology} and {@link #backup} read the cluster and return what they found.
- * {@link #topics}, {@link #groups} and the others return the API of one feature, which sends no request until you call it. In
- * each of them, {@code plan} decides what to do, {@code apply} and {@code start} do it, and {@code describe()} on
- * any plan or result returns human-readable text.
+ * <p>{@link #observe}, {@link #health}, {@link #topology} and {@link #backup} read the cluster and return what they found. {@link #topics},
+ * {@link #groups} and the others return the API of one feature, which sends no request until you call it. In each of these APIs,
+ * {@code plan} computes the changes, {@code apply} and {@code start} make them, and {@code describe()} on any plan or result returns
+ * human-readable text.
  *
  * <p>To move replicas and to upgrade brokers, give this object to {@code Reassignments.of(quorate)} from {@code
  * quorate-reassignment} and to {@code Upgrades.of(quorate, ...)} from {@code quorate-upgrade}. To monitor a cluster continuously,
@@ -111,23 +111,23 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Creates the clients for a cluster, which need not be running. An outage or a wrong password is reported by the first call, with the
-     * address and the cause. Without TLS, this waits up to half a second to see which protocol the ports speak. Login modules and config
-     * providers are loaded with this thread's context class loader, whichever thread makes a call later. An application's settings for
-     * groups, transactions, acknowledgements, serializers and interceptors are ignored. A {@code client.id} reaches the brokers unchanged,
-     * so its quotas apply. The clients then register no MBeans, so that the application's clients with that id keep theirs.
+     * address and the cause. Without TLS, this method waits up to half a second to see which protocol the ports speak. Login modules and
+     * config providers are loaded with this thread's context class loader, whichever thread makes a call later. An application's settings
+     * for groups, transactions, acknowledgements, serializers and interceptors are ignored. A {@code client.id} reaches the brokers
+     * unchanged, so its quotas apply. If {@code client.id} is set, Quorate's clients register no MBeans, so that they do not displace the
+     * MBeans of the application's clients with the same id.
      *
-     * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or
-     * {@code fetch.max.wait.ms} is kept, and config providers work. {@code enable.idempotence=false} is respected,
-     * because some services need it; a retry can then write a record twice. {@code auto.offset.reset},
-     * {@code isolation.level}, {@code linger.ms} and {@code fetch.min.bytes} are replaced. The producer has one request
-     * in flight for each broker, so that retries keep the order: raise {@code batch.size} to speed up {@code send}. A file is read as
-     * properties in UTF-8 or else ISO-8859-1; for those of Spring Boot or Quarkus, pass
-     * {@code ClientConfigFile.read(file, profiles).config(role)}.
+     * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or {@code fetch.max.wait.ms} is kept,
+     * and config providers work. {@code enable.idempotence=false} is respected, because some services need it; a retry can then write a
+     * record twice. {@code auto.offset.reset}, {@code isolation.level}, {@code linger.ms} and {@code fetch.min.bytes} are replaced with
+     * Quorate's own values. The producer has one request in flight for each broker, so that retries keep the order: raise
+     * {@code batch.size} to speed up {@code send}. The overloads that take a file read it as properties in UTF-8, falling back to
+     * ISO-8859-1. To use a Spring Boot or Quarkus configuration file, pass {@code ClientConfigFile.read(file, profiles).config(role)}.
      *
      * @param settings Kafka client settings, with {@code bootstrap.servers}
      * @return the connection, which the caller closes
-     * @throws IllegalArgumentException if there is no address, none of its host names resolves (this does not wait for one), or
-     *     Kafka's client refuses a setting
+     * @throws IllegalArgumentException if there is no address, none of its host names resolves (the method does not wait for a name to
+     *     resolve), or Kafka's client refuses a setting
      */
     public static Quorate connect(Map<String, ?> settings) {
         return connector().connect(settings);
@@ -182,7 +182,7 @@ public final class Quorate implements AutoCloseable {
     /**
      * Reads the whole cluster once: brokers, topics, partitions, configs, log dirs, the metadata quorum, claims. Changes nothing.
      *
-     * @return the current state; anything that could not be read is a gap with its cause
+     * @return the current state; anything that could not be read is reported as a gap, with the cause
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -196,8 +196,8 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Checks the health of the cluster. Changes nothing. An unreachable cluster is reported as a finding, not as an exception. After
-     * {@code connect}, the finding includes a {@link io.quorate.observe.ConnectionDiagnosis}, for which an unresponsive port adds about 4
-     * s. To set your own thresholds, use {@link #health(HealthPolicy)}.
+     * {@code connect}, the finding includes a {@link io.quorate.observe.ConnectionDiagnosis}. The diagnosis takes about 4 s longer if a
+     * port does not respond. To set your own thresholds, use {@link #health(HealthPolicy)}.
      *
      * @return the status, with every finding and its remedy
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -244,7 +244,7 @@ public final class Quorate implements AutoCloseable {
      * Backs up the cluster's metadata: topics, configs, committed offsets, ACLs and quotas, but no records. Changes nothing. Use
      * {@link #restore} to restore it.
      *
-     * @return the backup, to be written to a file; anything that could not be read is a gap with its cause
+     * @return the backup, to be written to a file; anything that could not be read is reported as a gap, with the cause
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -356,13 +356,16 @@ public final class Quorate implements AutoCloseable {
         return TieredStorage.using(admin, callTimeout, time);
     }
 
-    /** {@return the API for claims, which keep tools from working against each other; they need {@code connect}} */
+    /**
+     * {@return the API for claims, the expiring locks that prevent conflicts between tools; claims need an instance from {@code connect}}
+     */
     public Claims claims() {
         return claims;
     }
 
     /**
-     * {@return the same connection with other settings for its claims and those of its runs; closing either instance closes both}
+     * {@return an instance that shares this connection but takes claims with other settings, including the claims of its reassignments and
+     * other operations; closing either instance closes both}
      * @param settings for example {@code claims -> claims.heldBy("healer-1")}
      */
     @CheckReturnValue
@@ -371,7 +374,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return the same connection for work under a claim of yours: its runs are not refused by that claim, and stop if it is lost}
+     * {@return an instance that shares this connection and works under a claim that you hold; the claim does not block the operations of
+     * that instance, and they stop if the claim is lost}
      * @param claim the claim
      */
     @CheckReturnValue

@@ -31,8 +31,8 @@ public final class QuorateConnector {
     QuorateConnector() {}
 
     /**
-     * Sets the timeout of a single call to the cluster. Defaults to {@code default.api.timeout.ms} from the client settings or, if that is
-     * absent, to 10 s or twice their {@code request.timeout.ms}, whichever is longer.
+     * Sets the timeout of a single call to the cluster. Defaults to {@code default.api.timeout.ms} from the client settings. If that
+     * setting is absent, the default is 10 s or twice {@code request.timeout.ms}, whichever is longer.
      *
      * @param timeout the timeout; must be positive
      * @return this connector

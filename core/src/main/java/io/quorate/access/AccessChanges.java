@@ -24,20 +24,20 @@ import org.apache.kafka.common.acl.AclBinding;
 /**
  * The planned ACL and quota changes, and the differences that will not be fixed, with the reasons.
  *
- * <p>The list of steps that planning returns carries the ACLs and consents that it relies on, see {@link #waiting}. A list that you filter
- * or copy does not: its steps are only checked against each other.
+ * <p>The list of steps in the original plan also records the ACLs and consents that the plan relies on; see {@link #waiting}. A filtered or
+ * copied list loses this information, so its steps are checked only against each other.
  *
- * <p>No step grants a permission that neither the existing ACLs nor the policy grant. Wildcard principals and hosts, prefixes and implied
- * operations count. This is checked when planning, and again before each write:
+ * <p>No step grants a permission that neither the existing ACLs nor the policy grant. This check takes wildcard principals and hosts,
+ * prefixes and implied operations into account. It runs during planning, and again before each write:
  *
  * <ul>
  *   <li>Creating an ALLOW waits for the declared DENY ACLs that restrict it. If a creation fails, nothing is removed.
  *   <li>Removing an ALLOW waits for the declared ALLOW ACLs that replace it.
- *   <li>Removing a DENY waits for the declared DENY ACLs that replace it, and for the removal of the undeclared ALLOW
- *       ACLs that it restricts. If such an ALLOW is not owned, the DENY stays: declare it to keep it, or declare the
- *       access that it denies to remove it.
- *   <li>Removing the last ACL of a resource, if {@code allow.everyone.if.no.acl.found} is set or unreadable, waits for
- *       the declared ACLs of that resource, or for consent for the resource.
+ *   <li>Removing a DENY waits for the declared DENY ACLs that replace it, and for the removal of the undeclared ALLOW ACLs that it
+ *       restricts. If such an ALLOW is on a resource that the policy does not own, the DENY stays. To keep the DENY, declare it. To have it
+ *       removed, declare the access that it denies.
+ *   <li>If {@code allow.everyone.if.no.acl.found} is set or unreadable, the last ACL of a resource is removed only after the declared ACLs
+ *       of that resource exist, or if you give a consent for that resource.
  * </ul>
  *
  * @param clusterId the id of the cluster that the plan is for
@@ -75,8 +75,9 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     /**
-     * Finds the steps that are not yet safe to apply, because another step is pending or the cluster has changed since planning: ACL steps
-     * that would grant access beyond both the existing ACLs and the policy, and quota steps that would tighten a limit without consent.
+     * Finds the steps that are not yet safe to apply, because another step is pending or the cluster has changed since planning. These are
+     * ACL steps that would grant access beyond both the existing ACLs and the policy, and quota steps that would tighten a limit without
+     * consent.
      *
      * @param before the access state observed before the first step
      * @param done the steps that have succeeded since
@@ -148,11 +149,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
                 .map(basis -> basis.warnings().get(step));
     }
 
-    /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
         return PlannedSteps.approval(steps)

@@ -56,7 +56,10 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         UNDECLARED_HIGHER_LIMIT(Risk.UNKNOWN_OWNER),
         /** Brokers would reject a declared quota. */
         INVALID_LIMIT(Risk.IMPOSSIBLE),
-        /** The host of an ACL is a CIDR range, and the cluster is not known to support that. Its step is never planned. */
+        /**
+         * The host of an ACL is a CIDR range, and the cluster is not known to support CIDR hosts. A plan never includes the step for this
+         * ACL.
+         */
         UNSUPPORTED_HOST(Risk.IMPOSSIBLE);
 
         private final Risk risk;

@@ -62,7 +62,7 @@ public final class AccessPolicy {
         return quotas;
     }
 
-    /** {@return the SCRAM users with their required mechanisms; an empty set accepts any} */
+    /** {@return the SCRAM users with their required mechanisms; an empty set accepts any mechanism} */
     public Map<String, Set<String>> users() {
         return users;
     }
@@ -163,7 +163,7 @@ public final class AccessPolicy {
          * Declares a SCRAM user. Passwords are not part of a policy.
          *
          * @param name the user name
-         * @param mechanisms {@code SCRAM-SHA-256}, {@code SCRAM-SHA-512} or both; none accepts any
+         * @param mechanisms {@code SCRAM-SHA-256}, {@code SCRAM-SHA-512} or both; if none is given, any mechanism is accepted
          * @return this builder
          * @throws IllegalArgumentException for any other mechanism
          */

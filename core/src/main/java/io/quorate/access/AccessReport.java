@@ -12,7 +12,7 @@ import java.util.Set;
 /**
  * All differences between a cluster's ACLs, quotas and SCRAM users and the declared policy.
  *
- * @param state the observed state; a planned change is applied only while it still holds
+ * @param state the observed state; a planned change is applied only if the state that it relies on has not changed
  * @param drifts all violations and informational drifts
  */
 public record AccessReport(AccessState state, List<AccessDrift> drifts) {
@@ -36,9 +36,9 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
      * cluster are left out, regardless of mode and consents.
      *
      * @param mode the allowed changes
-     * @param consents the accepted risks, by subject; they apply from mode {@link Mode#RECONCILE} up
+     * @param consents the accepted risks, by subject; they take effect only in modes {@link Mode#RECONCILE} and {@link Mode#REASSIGN}
      * @param caller the principal that will apply the changes
-     * @return the steps, and what is left out and why
+     * @return the steps, and the violations that are not fixed, with the reasons
      */
     public AccessChanges plan(Mode mode, Set<AccessConsent> consents, Caller caller) {
         return AccessPlanning.plan(this, mode, consents, caller);

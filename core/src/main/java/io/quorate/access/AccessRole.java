@@ -27,7 +27,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>The operations are those that brokers require since Kafka 2.8. Older brokers also require {@code IDEMPOTENT_WRITE} on the cluster for
  * producers, which must be granted separately.
  *
- * <p>Later releases may add roles. The ACLs of an existing role never grow.
+ * <p>Later releases may add roles. They never add ACLs to an existing role.
  */
 public enum AccessRole {
     /** Reads records of topics. Consumers and share consumers also need {@link #GROUPS}. */
@@ -73,8 +73,8 @@ public enum AccessRole {
         }
     },
     /**
-     * Runs Kafka Streams with this {@code application.id}, with either group protocol: its group, its internal topics and its transactions.
-     * Its input and output topics need {@link #READ_TOPICS} and {@link #WRITE_TOPICS}.
+     * Runs Kafka Streams with this {@code application.id}, with either group protocol. The role covers the application's group, its
+     * internal topics and its transactions. Its input and output topics need {@link #READ_TOPICS} and {@link #WRITE_TOPICS}.
      */
     STREAMS("streams") {
         @Override
@@ -114,8 +114,9 @@ public enum AccessRole {
         }
     },
     /**
-     * Describes everything but records: {@link #MONITOR}, group configs and transactional ids. Enough for a complete backup. Kafka reports
-     * the producers of an open transaction only with {@link #READ_TOPICS}. Accepts only the name {@code *}.
+     * Describes everything but records. The role includes {@link #MONITOR}, and adds group configs and transactional ids. It is enough for
+     * a complete backup. Kafka reports the producers of an open transaction only to a principal that also has {@link #READ_TOPICS}. Accepts
+     * only the name {@code *}.
      */
     INSPECT("inspect") {
         @Override

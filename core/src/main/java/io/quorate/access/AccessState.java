@@ -31,11 +31,11 @@ public record AccessState(String clusterId, AccessBackup access, WithoutAcls wit
 
     /** What brokers do with resources that have no ACL ({@code allow.everyone.if.no.acl.found}). */
     public enum WithoutAcls {
-        /** Only super users may use them, Kafka's default. */
+        /** Only super users may use resources that have no ACL. This is Kafka's default. */
         DENIED,
         /**
-         * They may be open to everyone: the property is set (brokers do not expose its value), or could not be read. If so, the first ACL
-         * on a resource revokes access for all other principals.
+         * Resources that have no ACL may be open to everyone: the property is set (brokers do not expose its value), or could not be read.
+         * If they are open, the first ACL on a resource revokes access for all other principals.
          */
         PERHAPS_ALLOWED
     }

@@ -4,8 +4,8 @@ package io.quorate.access;
 import java.util.Optional;
 
 /**
- * The principal that applies the changes, so that none of them locks it out. Kafka does not tell a client its own
- * principal, so you have to name it.
+ * The principal that applies the changes. Quorate needs to know it to avoid changes that would lock it out of the cluster. Kafka does not
+ * tell a client its own principal, so you have to name it.
  *
  * @param principal for example {@code User:deployer}; empty if it is not known
  * @param isSuperUser whether it is one of the brokers' {@code super.users}, which bypass ACLs
@@ -20,7 +20,7 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
      * Returns a caller that is subject to ACLs. A name without a type, or a likely typo of a principal in the cluster's ACLs, counts as
      * {@link #unknown()}.
      *
-     * <p>Any other name without an ACL that allows altering the cluster is assumed to be a super user.
+     * <p>Any other principal is assumed to be a super user if no ACL allows it to alter the cluster.
      *
      * @param principal for example {@code User:deployer}
      * @return the caller

@@ -13,7 +13,7 @@ import org.apache.kafka.common.acl.AclBinding;
  *
  * @param acls the ACLs; unavailable ({@link Gap.Kind#UNSUPPORTED}) if the cluster has no authorizer
  * @param quotas the client quotas
- * @param scramUsers by user name, the number of iterations by mechanism, for example {@code SCRAM-SHA-256 -> 4096}; brokers never expose
+ * @param scramUsers the iteration count of each mechanism, by user name, for example {@code SCRAM-SHA-256 -> 4096}; brokers never expose
  *     passwords, salts or keys, so users must get new passwords after a restore
  */
 public record AccessBackup(

@@ -30,11 +30,11 @@ import java.util.stream.Stream;
  * never saved as empty. {@link #NOT_CONTAINED} lists what is omitted on purpose, including records and the metadata
  * log: recovering a lost quorum requires the disks of its controllers.
  *
- * <p>A partition that is being reassigned is saved with the replicas of its target. The backup is not complete if a
- * topic has replicas out of sync and reassignments could not be listed, because its replica lists may be too long.
+ * <p>A partition that is being reassigned is saved with the target replicas of the reassignment. The backup is not complete if a topic has
+ * replicas out of sync and reassignments could not be listed, because the topic's replica lists may then hold both old and new replicas.
  *
  * @param clusterId the cluster's id
- * @param observedAt when it was read
+ * @param observedAt when the cluster was read
  * @param features the finalized feature levels
  * @param racks by node id, the rack of each registered broker, if it has one
  * @param topics the topics by name, without internal topics
@@ -51,7 +51,10 @@ public record ClusterBackup(
         Map<ConfigScope, Observed<Map<String, ConfigBackup>>> configs,
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
-    /** What a backup omits. Each file repeats this list, but does not list share and Streams groups if it contains them. */
+    /**
+     * The kinds of data that a backup omits. Each backup file repeats this list. A file that does contain share and Streams groups does not
+     * list them as omitted.
+     */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",
             "internal topics",
@@ -72,8 +75,8 @@ public record ClusterBackup(
     }
 
     /**
-     * Creates a backup of topics, topic configs and groups, without calling the cluster. The other sections are {@link
-     * Gap.Kind#NOT_ASKED}; {@link io.quorate.backup.observe.ClusterExport} reads all of it.
+     * Creates a backup of topics, topic configs and groups, without calling the cluster. The other sections are {@link Gap.Kind#NOT_ASKED};
+     * {@link io.quorate.backup.observe.ClusterExport} reads all sections.
      *
      * @param state the cluster; sections needed: features, topics, topic configs; where reassignments were read,
      *     partitions have their target replicas
@@ -85,11 +88,10 @@ public record ClusterBackup(
     }
 
     /**
-     * Returns a builder of a backup whose sections are all marked as not requested.
+     * {@return a builder of a backup whose sections are all marked as not requested}
      *
      * @param clusterId the cluster's id
-     * @param observedAt when it was read
-     * @return the builder
+     * @param observedAt when the cluster was read
      */
     public static Builder builder(String clusterId, Instant observedAt) {
         return new Builder(clusterId, observedAt);
@@ -118,8 +120,8 @@ public record ClusterBackup(
     }
 
     /**
-     * Returns whether nothing is missing. Features that the cluster lacks, such as ACLs without an authorizer, do not
-     * count as missing. Anything that an old kafka-clients cannot request does, and so does any gap in the topics.
+     * Returns whether nothing is missing. Features that the cluster lacks, such as ACLs without an authorizer, do not count as missing.
+     * Data that an old kafka-clients version cannot request counts as missing, and so does any topic data that could not be read.
      *
      * @return {@code true} if every section, and the offsets of every group, are complete
      */
@@ -130,11 +132,7 @@ public record ClusterBackup(
                 && gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED && !gap.needsNewerClient());
     }
 
-    /**
-     * Returns everything that could not be read.
-     *
-     * @return the gaps of all sections in the order of the document
-     */
+    /** {@return everything that could not be read: the gaps of all sections, in the order of the document} */
     public List<Gap> gaps() {
         Stream<Observed<?>> first = Stream.of(features, racks, topics);
         Stream<Observed<?>> last = Stream.of(groups, access.acls(), access.quotas(), access.scramUsers());

@@ -14,7 +14,7 @@ public enum ConfigScope {
     TOPIC("TOPIC", "topicConfigs", "topic"),
     /** Brokers, by node id; {@link #EVERY_BROKER} denotes the cluster-wide defaults. */
     BROKER("BROKER", "brokerConfigs", "broker"),
-    /** Groups, by group id. Needs Kafka 3.8, and 4.1 for groups that do not exist (KIP-1142); and kafka-clients 4.0. */
+    /** Groups, by group id. Needs Kafka 3.8 and kafka-clients 4.0. The configs of groups that do not exist need Kafka 4.1 (KIP-1142). */
     GROUP("GROUP", "groupConfigs", "group"),
     /** Client metrics subscriptions (KIP-714), by name. Needs Kafka 3.7. */
     CLIENT_METRICS("CLIENT_METRICS", "clientMetricsConfigs", "client metrics subscription");

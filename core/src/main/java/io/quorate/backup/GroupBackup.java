@@ -52,11 +52,7 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
         this(type, GroupPhase.parse(state.toString()), offsets);
     }
 
-    /**
-     * Returns the type.
-     *
-     * @return classic or consumer; unknown if this kafka-clients does not know {@link #typeName()}
-     */
+    /** {@return the group type, classic or consumer; unknown if this kafka-clients version does not know {@link #typeName()}} */
     public GroupType type() {
         return GroupType.parse(typeName);
     }
@@ -65,18 +61,14 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
      * Returns the state as Kafka's {@code GroupState}.
      *
      * @return the state
-     * @deprecated use {@link #phase()}: kafka-clients before 4.0 has no such type, and then this fails
+     * @deprecated use {@link #phase()}: kafka-clients before 4.0 has no such type, so this method fails with those versions
      */
     @Deprecated
     public GroupState state() {
         return GroupState.parse(phase.toString());
     }
 
-    /**
-     * Returns only the committed offsets, for example for {@link io.quorate.group.ResetTarget#fromBackup}.
-     *
-     * @return the offsets, by topic and partition
-     */
+    /** {@return only the committed offsets, by partition, for example for {@link io.quorate.group.ResetTarget#fromBackup}} */
     public Observed<Map<TopicPartition, CommittedOffset>> commits() {
         return Sections.map(offsets, all -> Sections.values(all, ByPartition.ORDER, OffsetBackup::commit));
     }

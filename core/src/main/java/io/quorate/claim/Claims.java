@@ -38,15 +38,15 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages claims: expiring locks that prevent conflicting operations by different tools. After {@link #enable()}, reassignments, durability
- * runs, {@code unregister}, restarts and upgrades claim the nodes that they work on, and respect the claims of others, as
- * {@code RestartSafety} does. Your code can take claims too.
+ * Manages claims: expiring locks that prevent conflicting operations by different tools. After {@link #enable()}, Quorate's runs
+ * (reassignments, durability changes, {@code unregister}, restarts and upgrades) claim the nodes that they work on. These runs and
+ * {@code RestartSafety} respect the claims of other holders. Your code can take claims too.
  *
- * <p>Claims are records in the topic {@value Claim#TOPIC}. A holder renews its claim six times per expiry period, at least every 5 s.
+ * <p>Claims are records in the topic {@value Claim#TOPIC}. A holder renews its claim six times per expiry period, and at least every 5 s.
  * Expiry is judged by the clock of the topic's leader when a claim is taken, and by the local clock when claims are only read.
  *
  * <p>Needs {@code Quorate.connect}, {@code READ} on the topic, and {@code WRITE} to take or break a claim. Immutable and thread-safe: each
- * setting returns a copy, which {@code Quorate.withClaims} passes on to runs.
+ * method that changes a setting returns a copy. Use {@code Quorate.withClaims} to make runs use that copy.
  */
 public final class Claims implements AutoCloseable {
     private static final String SUBJECT = "claims";
@@ -101,7 +101,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return a copy that ignores the given claim and its parent claims, and whose own claims are lost if that claim is lost}
+     * {@return a copy that works under the given claim} The copy is not blocked by that claim, or by the parent claims under which that
+     * claim was taken. Claims that the copy takes are lost if the given claim is lost.
      * @param claim a claim that the caller holds
      */
     public Claims under(HeldClaim claim) {
@@ -110,8 +111,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Returns a copy with which runs and {@code RestartSafety} proceed while claims cannot be read or written, to repair an outage. Claims
-     * that can be read are still respected. Make sure that no other tool is operating on the cluster.
+     * Returns a copy with which runs and {@code RestartSafety} proceed while claims cannot be read or written. Use it to repair an outage.
+     * Claims that can be read are still respected. Make sure that no other tool is operating on the cluster.
      *
      * @return the copy
      */
@@ -120,8 +121,9 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Opts the cluster in by creating the topic, with up to three replicas. Idempotent. Runs that have already begun do not notice. To opt
-     * out, stop all holders and delete the topic. Needs {@code CREATE} and {@code DESCRIBE_CONFIGS} on it.
+     * Opts the cluster in to claims by creating the claims topic, with up to three replicas. Idempotent. Runs that have already begun do
+     * not notice that claims are now enabled. To opt out, stop all holders and delete the topic. Needs {@code CREATE} and
+     * {@code DESCRIBE_CONFIGS} on the topic.
      *
      * <p>A topic created by an earlier release gets the settings that it lacks, such as {@code unclean.leader.election.enable=false}.
      * Without {@code ALTER_CONFIGS}, a warning is logged instead.
@@ -153,7 +155,10 @@ public final class Claims implements AutoCloseable {
         }
     }
 
-    /** {@return the live claims, oldest first, except those of {@link #under}; empty if claims are disabled, a gap if that is unknown} */
+    /**
+     * {@return the live claims, oldest first, except the claims that this instance works {@link #under}} The list is empty if claims are
+     * disabled. The result has a gap if it is unknown whether claims are enabled.
+     */
     public Observed<List<Claim>> observe() {
         try {
             // Runs proceed for a principal that cannot tell, so that they need no ACL. A reader must not take that for
@@ -231,9 +236,9 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Internal, public only for Quorate's runs: checks the claims of {@link #under} while a run holds none of its own.
+     * Internal, public only for Quorate's runs: checks the claims that were passed to {@link #under}, while a run holds none of its own.
      *
-     * @throws ClaimException if one is lost
+     * @throws ClaimException if one of those claims is lost
      */
     public void requireParentsHeld() {
         parents.forEach(HeldClaim::requireHeld);
@@ -405,7 +410,10 @@ public final class Claims implements AutoCloseable {
         return text;
     }
 
-    /** Closes the reader, also for all copies; {@code Quorate.close()} does this. Claims that are still held stay until they expire. */
+    /**
+     * Closes the reader of the claims topic, which all copies of this instance share. {@code Quorate.close()} calls this method. Claims
+     * that are still held stay until they expire.
+     */
     @Override
     public void close() {
         if (log != null) {

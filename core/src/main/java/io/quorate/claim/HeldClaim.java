@@ -7,10 +7,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim that this process holds. A daemon thread renews it until it is closed. Once lost, it stays lost: close it, and take a new one.
+ * A claim that this process holds. A daemon thread renews it until it is closed. A lost claim is never regained: close it, and take a new
+ * one.
  *
- * <p>A check cannot prevent the write that directly follows it: a process that is paused between the two still sends that one request.
- * Thread-safe.
+ * <p>Checking the claim and then writing to the cluster is not atomic. If the process is paused after the check and loses the claim, it
+ * still sends that one write request. Thread-safe.
  */
 public final class HeldClaim implements AutoCloseable {
     private static final HeldClaim NONE = new HeldClaim(null, "", List.of(), false);
@@ -42,7 +43,7 @@ public final class HeldClaim implements AutoCloseable {
         return lease == null ? -1 : lease.token();
     }
 
-    /** {@return whether this claim and all of its parent claims are still held; sends no request} */
+    /** {@return whether this claim and all claims that it was taken {@linkplain Claims#under under} are still held; sends no request} */
     public boolean isHeld() {
         return loss().isEmpty();
     }
@@ -50,8 +51,8 @@ public final class HeldClaim implements AutoCloseable {
     /**
      * Throws unless the claim {@linkplain #isHeld() is held}. Call it before each write of your own.
      *
-     * @throws ClaimException if it has expired, was broken or closed, an earlier conflicting claim is live, or the topic has lost its
-     *     record
+     * @throws ClaimException if the claim has expired, was revoked or was closed, if an earlier conflicting claim is live, or if the claims
+     *     topic has lost the claim's record
      */
     public void requireHeld() {
         loss().ifPresent(loss -> {

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link ConfigUpdate} would do. No method shows a sensitive value. Immutable. */
+/** The changes that a {@link ConfigUpdate} would make, with their risks. No method shows a sensitive value. Immutable. */
 public final class ConfigPlan implements Plan {
     private static final int SHOWN = 10;
 
@@ -48,7 +48,10 @@ public final class ConfigPlan implements Plan {
         this.notes = List.copyOf(notes);
     }
 
-    /** The effective value of one config, before and after. A topic has several if its brokers' defaults differ. Immutable. */
+    /**
+     * The effective value of one config, before and after. A topic has several effects for one config if its brokers' defaults differ.
+     * Immutable.
+     */
     public static final class Effect {
         private final String subject;
         private final String key;
@@ -150,7 +153,7 @@ public final class ConfigPlan implements Plan {
         return Collections.unmodifiableSet(all);
     }
 
-    /** {@return why the plan cannot be applied, even with consent; empty if it can} */
+    /** {@return why the plan cannot be applied, even with consent; empty if the plan can be applied} */
     public List<String> refusals() {
         return refusals;
     }
@@ -201,7 +204,7 @@ public final class ConfigPlan implements Plan {
      * Returns the plan as JSON: {@code clusterId}, {@code type}, {@code name}, {@code keys} (those that would be written), {@code risks},
      * {@code refusals}, {@code notes}, and {@code effects}, each with {@code subject}, {@code key}, {@code before} and {@code after}
      * ({@code value} and {@code source}; left out if none or unknown) and {@code risks} (the reason by risk). Later releases may add
-     * fields. It cannot be read back.
+     * fields. A plan cannot be restored from this JSON.
      *
      * @return one JSON object
      */

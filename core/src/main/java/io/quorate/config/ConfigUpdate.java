@@ -54,8 +54,9 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Sets a config that brokers do not describe, such as one of a plug-in. Nothing checks the key's spelling, and the value counts as
-     * sensitive. The call is your consent to a key that Quorate does not know. A key that it knows keeps its risks.
+     * Sets a config that brokers do not describe, such as a plug-in's config. Nothing checks the key's spelling, and the value counts as
+     * sensitive. If Quorate does not know the key, calling this method counts as your consent to the change. If Quorate knows the key, the
+     * risks of changing it still need consent.
      *
      * @param key the key
      * @param value the value
@@ -79,7 +80,7 @@ public final class ConfigUpdate {
         return with(key, Optional.empty());
     }
 
-    /** {@return a copy of this update to cluster-wide defaults that is accepted even if per-broker overrides mask it} */
+    /** {@return a copy of this update that may change cluster-wide defaults even if per-broker overrides mask the new values} */
     public ConfigUpdate keepBrokerOverrides() {
         return new ConfigUpdate(resource, edits, unchecked, true);
     }

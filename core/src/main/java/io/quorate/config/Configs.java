@@ -30,27 +30,29 @@ import org.apache.kafka.common.config.ConfigResource;
  * configs.apply(plan, Risk.DATA_LOSS).requireSuccess();
  * }</pre>
  *
- * <p>Reading needs {@code DESCRIBE_CONFIGS} and changes need {@code ALTER_CONFIGS}: on the topic or group, otherwise on the cluster.
- * Changes need Kafka 2.3, loggers 2.4, client metrics 3.7, and groups 4.0 on both brokers and client. Every method that calls the cluster
- * throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read that needs the list of brokers throws
+ * <p>Reading needs {@code DESCRIBE_CONFIGS} and changes need {@code ALTER_CONFIGS}. Topic and group configs need these ACLs on the topic or
+ * group; all other configs need them on the cluster. Changing configs needs Kafka 2.3. Loggers need Kafka 2.4, client metrics need 3.7, and
+ * group configs need 4.0 on both the brokers and the client. Every method that calls the cluster throws
+ * {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read that needs the list of brokers throws
  * {@link io.quorate.observe.ClusterObservationException} if none responds. Thread-safe.
  *
  * <p>Brokers report a topic's {@code retention.ms} as {@code DEFAULT_CONFIG} even if it follows {@code log.retention.hours} in their
- * properties file. Loggers need a broker that uses Log4j. It does not report whether a logger inherits its level, so an undo sets the old
- * level on the logger itself; removing the key makes it inherit again.
+ * properties file. Loggers need a broker that uses Log4j. A broker does not report whether a logger inherits its level, so an undo sets the
+ * old level on the logger itself; removing the key makes the logger inherit its level again.
  *
- * <p>A cluster default can be changed while a broker is down; it is confirmed by every broker that responded before. A
- * default that could lose the state of an internal topic is refused even if that topic's configs are unreadable. A
- * topic that cannot be described at all is not recognized as internal: only the consent to {@code DATA_LOSS} protects
- * it. After a timeout that a new read cannot resolve, the result says "Outcome unknown".
+ * <p>A cluster default can be changed while a broker is down. The new value is then read back from every broker that responded before the
+ * change. A default that could lose the state of an internal topic is refused even if that topic's configs are unreadable. A topic that
+ * cannot be described at all is not recognized as internal: only the consent to {@code DATA_LOSS} protects it. If a write times out, and
+ * reading the configs again does not show whether it was applied, the result says "Outcome unknown".
  *
- * <p>On Kafka 2.6 to 3.8, a change of a log default also pins {@code log.retention.ms} and {@code log.roll.ms} where a broker's file has
- * them in hours or minutes, because the broker may otherwise fall back to seven days (KAFKA-17584). The plan has a note on it. The
- * per-broker values are written first, and stay if the change then fails or is undone.
+ * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days,
+ * if its properties file sets them in hours or minutes (KAFKA-17584). To prevent this, the plan also sets {@code log.retention.ms} and
+ * {@code log.roll.ms} to the durations now in effect, and says so in a note. If the plan sets these two configs on individual brokers, it
+ * writes them first, and they remain set if the change then fails or is undone.
  *
- * <p>A keystore or truststore location is written even if it is unchanged, to reload the file, and then needs no
- * consent. The broker validates the file first, under an equivalent path with {@code /./} in it. Any other change of
- * that broker's configs also triggers a reload.
+ * <p>A keystore or truststore location is written even if it is unchanged, so that the broker reloads the file. Such a reload needs no
+ * consent. The broker validates the file first, under an equivalent path with {@code /./} in it. Any other change of that broker's configs
+ * also triggers a reload.
  */
 public final class Configs {
     private final AdminCalls calls;
@@ -86,10 +88,9 @@ public final class Configs {
     }
 
     /**
-     * Returns the config resource of a broker.
+     * {@return the config resource of a broker}
      *
      * @param nodeId the broker id
-     * @return the resource
      */
     public static ConfigResource broker(int nodeId) {
         return Resources.checked(ConfigCalls.broker(nodeId));
@@ -106,10 +107,9 @@ public final class Configs {
     }
 
     /**
-     * Returns the config resource of a topic.
+     * {@return the config resource of a topic}
      *
      * @param name the topic
-     * @return the resource
      */
     public static ConfigResource topic(String name) {
         return Resources.checked(ConfigCalls.topic(name));
@@ -163,8 +163,8 @@ public final class Configs {
     /**
      * Plans a change, and lets the brokers validate it. Changes nothing.
      *
-     * @param change what to set and remove
-     * @return the effective values before and after, the risks, and why the change is refused if it is
+     * @param change the configs to set and remove
+     * @return the effective values before and after, the risks, and any reasons why the change is refused
      * @throws ClusterReadException if the resource's configs could not be read, the topic does not exist, or the broker is not running
      */
     public ConfigPlan plan(ConfigUpdate change) {
@@ -181,7 +181,7 @@ public final class Configs {
      *
      * @param applied the plan to undo
      * @return a plan, which is refused if an earlier value was sensitive, or a value has been changed again since
-     * @throws ClusterReadException as {@link #plan} does
+     * @throws ClusterReadException in the same cases as {@link #plan}
      */
     public ConfigPlan planUndo(ConfigPlan applied) {
         ConfigUpdate back = applied.basis().undo();
@@ -194,8 +194,8 @@ public final class Configs {
      * plan is refused, belongs to another cluster, has a risk that is not accepted, or is stale: a value has changed, or there is a risk
      * that the plan did not show.
      *
-     * @param plan what {@link #plan} returned
-     * @param accepted those of {@link ConfigPlan#risks()} that you consent to
+     * @param plan the plan from {@link #plan}
+     * @param accepted the risks in {@link ConfigPlan#risks()} that you consent to
      * @return a success if the values were read back; for a sensitive value, only its presence is verified
      */
     public OperationResult apply(ConfigPlan plan, Risk... accepted) {

@@ -49,10 +49,11 @@ public final class ElectionPlan implements Plan {
      *
      * @param partition the partition
      * @param leader the id of the broker
-     * @param sizes the bytes in the log of each online replica whose size is known, by broker id; retention and compaction change them, so
-     *     the largest log need not be the newest
-     * @param startFirst the brokers that would lead without an unclean election if they were started: the ISR and the eligible leader
-     *     replicas, which have every committed record, or else the last known leader, which may have lost what it had not flushed
+     * @param sizes the bytes in the log of each online replica whose size is known, by broker id; retention and compaction change these
+     *     sizes, so the largest log need not have the newest records
+     * @param startFirst the brokers that would lead without an unclean election if they were started. These are the ISR and the eligible
+     *     leader replicas, which have every committed record. If there are none, this is the last known leader, which may have lost
+     *     unflushed records
      */
     public record Choice(TopicPartition partition, int leader, Map<Integer, Long> sizes, List<Integer> startFirst) {
         /** Copies the collections. */
@@ -79,7 +80,10 @@ public final class ElectionPlan implements Plan {
         return choices;
     }
 
-    /** {@return the partitions that cannot be elected now, and why; the others can, but the result is not a success} */
+    /**
+     * {@return the partitions for which no leader can be elected now, with the reasons; if there are any, the other elections still run,
+     * but the result is not a success}
+     */
     public List<Gap> leftOut() {
         return leftOut;
     }
@@ -110,10 +114,8 @@ public final class ElectionPlan implements Plan {
     }
 
     /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code risk}, {@code choices}, {@code notNeeded}, {@code leftOut}, {@code
-     * problems}, {@code commits} and {@code text}; see {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the plan as a JSON object with {@code clusterId}, {@code risk}, {@code choices}, {@code notNeeded}, {@code leftOut},
+     * {@code problems}, {@code commits} and {@code text}; see {@code docs/json.md}}
      */
     @Override
     public String toJson() {

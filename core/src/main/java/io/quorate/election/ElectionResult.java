@@ -83,8 +83,9 @@ public final class ElectionResult implements OperationResult {
     }
 
     /**
-     * Returns the committed offsets beyond {@link #endOffsets()}. These groups have read records that are now lost, and can skip new ones:
-     * reset them. Groups and end offsets that could not be read are gaps, which do not make the election a failure.
+     * Returns the committed offsets beyond {@link #endOffsets()}. These groups have read records that are now lost, and can skip new
+     * records, so reset their offsets. Groups and end offsets that could not be read are reported as gaps, which do not make the election a
+     * failure.
      *
      * @return the committed offsets by group id; none after a preferred election
      */

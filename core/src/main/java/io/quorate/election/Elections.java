@@ -109,11 +109,12 @@ public final class Elections {
     /**
      * Plans to give offline partitions a leader although no in-sync replica is online. Changes nothing.
      *
-     * <p>Keeps Kafka's choice, the first online replica, unless another is shown to have newer records. The evidence is the state of
-     * idempotent producers on each replica (Kafka 2.8, {@code READ} on the topic; it expires after a day by default), or else the size of
-     * the logs if the topic's configs rule out retention, compaction and tiering ({@code DESCRIBE_CONFIGS}), and it is not a Kafka Streams
-     * repartition topic. Earlier configs and {@code deleteRecords} cannot be detected. Without these ACLs there is no such evidence, and
-     * the plan says so.
+     * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. It
+     * first compares the state of idempotent producers on each replica, which needs Kafka 2.8 and {@code READ} on the topic. That state
+     * expires after a day by default. If that state gives no evidence, the plan compares log sizes, which needs {@code DESCRIBE_CONFIGS}.
+     * Sizes count as evidence only if the topic's configs rule out retention, compaction and tiering, and the topic is not a Kafka Streams
+     * repartition topic. The plan cannot detect whether earlier configs or {@code deleteRecords} have shortened a log. Without these ACLs
+     * there is no such evidence, and the plan says so.
      *
      * @param partitions the partitions; one that has a leader is left alone, and an empty set plans nothing
      * @return the plan
@@ -126,8 +127,8 @@ public final class Elections {
      * Plans an unclean election of replicas that you choose, for example after {@code kafka-dump-log.sh} has shown where each log ends.
      * Changes nothing.
      *
-     * <p>If no broker of a partition is online, you can name any online broker. It replaces the first replica, and the partition restarts
-     * empty at offset 0.
+     * <p>If no broker of a partition is online, you can name any online broker. That broker replaces the first replica, and the partition
+     * restarts empty at offset 0.
      *
      * @param leaders for each partition, the id of the broker that is to lead it
      * @return the plan
@@ -146,16 +147,18 @@ public final class Elections {
      * Runs the planned unclean elections. <b>Records that the new leader lacks are permanently lost</b>: the other replicas truncate their
      * logs when they return.
      *
-     * <p>Nothing is done if the plan has problems, is for another cluster, or a consent is missing. A partition that has changed since the
-     * plan is not elected. Kafka elects the first online replica, so the chosen one is put first where needed, and the order is restored
-     * afterwards, also after a failure or an interrupt. If it could not be, the result is not a success and states the original order.
+     * <p>Nothing is done if the plan has problems, is for another cluster, or a consent is missing. No leader is elected for a partition
+     * that has changed since planning. Kafka elects the first online replica, so this method moves the chosen replica to the front of the
+     * replica list if needed. It restores the order afterwards, even after a failure or an interrupt. If the order cannot be restored, the
+     * result is not a success and states the original order.
      *
      * <p>A plan leaves out a partition if no replica is online, or an eligible leader is online. An ongoing reassignment continues
-     * afterwards. Kafka rejects an assignment with an unregistered broker, so reordering removes that replica; add another one afterwards.
-     * It is a success if the chosen replica already leads, or a broker with every record has become the leader meanwhile. If the election
-     * times out twice and no leader appears, the chosen replica stays first, because the request may still arrive. After an interrupt, a
-     * failure to restore the order is attached as a suppressed exception. A leader below min ISR may not report its end offset, which is a
-     * gap in the committed offsets; listing those needs {@code DESCRIBE} on the groups.
+     * afterwards. Kafka rejects an assignment with an unregistered broker, so reordering removes that replica; add a replacement replica
+     * afterwards. An election also counts as a success if the chosen replica already leads, or a broker with every record has become the
+     * leader meanwhile. If the election times out twice and no leader appears, the chosen replica stays first, because the request may
+     * still arrive. After an interrupt, a failure to restore the order is attached as a suppressed exception. A leader below min ISR may
+     * not report its end offset; {@link ElectionResult#commitsBeyondEnd()} then has a gap. Listing committed offsets needs {@code DESCRIBE}
+     * on the groups.
      *
      * @param plan the plan
      * @param consents {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}

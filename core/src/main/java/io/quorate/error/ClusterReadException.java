@@ -43,7 +43,7 @@ public final class ClusterReadException extends KafkaOperationException {
         return gaps;
     }
 
-    /** {@return what could not be read; of the kind {@link Gap.Kind#VANISHED} if the topic or group does not exist} */
+    /** {@return the failed read and its cause; the kind of the gap is {@link Gap.Kind#VANISHED} if the topic or group does not exist} */
     public Gap gap() {
         return gaps.get(0);
     }

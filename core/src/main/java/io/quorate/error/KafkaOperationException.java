@@ -7,13 +7,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * An operation on a Kafka cluster failed, and the caller cannot continue as if it had succeeded.
  *
- * <p>Expected outcomes are values, not exceptions. The message of each subclass says what was not done and to what, what
- * was seen, and what to do about it.
+ * <p>Expected outcomes are returned as values, not thrown. The message of each subclass names the failed operation, the affected resource,
+ * the observed state and the remedy.
  *
- * <p>If something exists, or is missing, denied, invalid, in use or unreachable, {@link #getCause()} has the type that
- * {@code Admin} uses for that, even if Quorate noticed first; for an active group, {@code GroupNotEmptyException}. A missing
- * consent is a {@link ConsentRequiredException}, and a stale plan an {@link OutdatedPlanException}. Of several such
- * failures, the first is the cause. Rely only on its type. Other refusals may have no cause.
+ * <p>If a resource already exists, or is missing, denied, invalid, in use or unreachable, {@link #getCause()} has the exception type that
+ * {@code Admin} throws for that problem, even if Quorate detected the problem before a broker did. For an active group, the cause is a
+ * {@code GroupNotEmptyException}. For a missing consent it is a {@link ConsentRequiredException}, and for a stale plan it is an
+ * {@link OutdatedPlanException}. If there are several such failures, the first one is the cause. Rely only on the type of the cause. Other
+ * refusals may have no cause.
  */
 public abstract class KafkaOperationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.error;
 
-/** The cause of a failure if a plan no longer matches the cluster or its approval. Plan again. */
+/**
+ * A plan no longer matches the cluster or the approved plan, so plan again. This exception is attached as the cause of the operation's
+ * failure.
+ */
 public final class OutdatedPlanException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -12,7 +12,10 @@ import io.quorate.topic.TopicPolicies;
  * @param access the declared ACLs, quotas and users; its owned names also apply to topics
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
-    /** Makes the topic policies {@linkplain TopicPolicies#exactFor exact} for the owned names. */
+    /**
+     * Makes the topic policies {@linkplain TopicPolicies#exactFor exact} for the owned names: an undeclared topic with such a name is a
+     * violation.
+     */
     public ClusterPolicy {
         topics = topics.exactFor(access.owned());
     }

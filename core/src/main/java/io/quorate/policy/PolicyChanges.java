@@ -48,11 +48,7 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
                 : topics.describe() + "\n" + access.describe();
     }
 
-    /**
-     * Returns the plan as a JSON object with {@code topics} and {@code access}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the plan as a JSON object with {@code topics} and {@code access}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
         return approval()

@@ -47,8 +47,9 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
-     * Returns the offsets to resume from with {@link RecordQuery#fromOffsets}. After a failed write, that may repeat records that were in
-     * flight. A partition that did not respond at the start is missing, unless the query has a start offset for it.
+     * Returns the offsets to resume from with {@link RecordQuery#fromOffsets}. After a failed write, resuming at these offsets may repeat
+     * records that were in flight. A partition that did not respond when the copy started is missing from the map, unless the query has a
+     * start offset for it.
      *
      * @return by source partition, the first offset that was not copied, filtered out by the query, or skipped as a gap
      */

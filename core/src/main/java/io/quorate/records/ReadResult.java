@@ -42,7 +42,7 @@ public final class ReadResult<K, V> implements OperationResult {
         this.unlocated = reading.unlocated();
     }
 
-    /** {@return the records of {@link Records#first} and {@link Records#last}, oldest first; other reads keep none} */
+    /** {@return the records of {@link Records#first} and {@link Records#last}, oldest first; empty for other kinds of read} */
     public List<ConsumerRecord<K, V>> records() {
         return records;
     }

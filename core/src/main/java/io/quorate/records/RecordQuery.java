@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * RecordQuery.text("orders").from(Instant.parse("2026-03-01T08:00:00Z")).filter(order -> "4711".equals(order.key()))
  * }</pre>
  *
- * <p>A start is inclusive and an end exclusive. Bounds by offset and by time both apply. Immutable: each method returns a new query.
+ * <p>Start bounds are inclusive, and end bounds are exclusive. If a query has both offset and time bounds, a record must satisfy both.
+ * Immutable: each method returns a new query.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -39,20 +40,18 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Returns a query for keys and values as raw bytes.
+     * {@return a query for keys and values as raw bytes}
      *
      * @param topic the topic name
-     * @return the query
      */
     public static RecordQuery<byte[], byte[]> bytes(String topic) {
         return new RecordQuery<>(new Selection(topic), Decoding.BYTES);
     }
 
     /**
-     * Returns a query for keys and values as UTF-8 text.
+     * {@return a query for keys and values as UTF-8 text}
      *
      * @param topic the topic name
-     * @return the query
      */
     public static RecordQuery<String, String> text(String topic) {
         return new RecordQuery<>(new Selection(topic), Decoding.TEXT);
@@ -111,8 +110,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Starts at an offset for each partition, for example at {@link ReadResult#nextOffsets()}. A selected partition without one is an
-     * error, and so is an offset for a partition that does not exist, unless you choose the {@link #partitions}.
+     * Starts at an offset for each partition, for example at {@link ReadResult#nextOffsets()}. A selected partition without a start offset
+     * is an error. An offset for a partition that does not exist is also an error, unless you select partitions explicitly with
+     * {@link #partitions}.
      *
      * @param offsets the first offset, by partition
      * @return the new query
@@ -126,9 +126,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Starts at the offsets that a consumer group has committed, without joining it or committing. The first record of a partition is
-     * then the first that the group has not finished. A partition with records but no committed offset is a gap, because only the
-     * consumers know their {@code auto.offset.reset}. Needs DESCRIBE on the group.
+     * Starts at the offsets that a consumer group has committed, without joining it or committing. In each partition, the read then starts
+     * with the first record that the group has not finished processing. A partition with records but no committed offset is reported as a
+     * gap, because only the consumers know their {@code auto.offset.reset}. Needs DESCRIBE on the group.
      *
      * @param groupId the group, which may have members
      * @return the new query
@@ -156,7 +156,7 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Ends before an offset for each partition. A selected partition without one is an error.
+     * Ends before an offset for each partition. A selected partition without an end offset is an error.
      *
      * @param offsets the first offset that is not read, by partition
      * @return the new query
@@ -177,9 +177,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Selects records with an earlier timestamp. Timestamps need not rise with offsets, so the log is still read to its end: add
-     * {@link #untilOffsets} to read less. {@link Records#follow} refuses an end time without end offsets. A record without a
-     * timestamp is a gap.
+     * Selects records with a timestamp before the given time. Timestamps need not rise with offsets, so the log is still read to its end:
+     * add {@link #untilOffsets} to read less. {@link Records#follow} refuses an end time without end offsets. A record without a timestamp
+     * is reported as a gap.
      *
      * @param time the first timestamp that is not selected
      * @return the new query

@@ -36,24 +36,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No method joins a group, commits an offset or creates a topic. Reading needs READ on the topic, and writing needs WRITE.
  *
- * <p>A read covers the records that exist when it starts. It is complete, or throws an {@link OperationFailedException} that holds the
- * {@link ReadResult} so far; see {@link RecordQuery#allowPartial()}. It gives up on a partition that is offline at the start, or makes no
- * progress for three call timeouts. A query that does not fit the topic's partitions is an {@code IllegalArgumentException}. A write
- * returns its failures, so check its result. An interrupt ends any call with an {@link OperationInterruptedException}.
+ * <p>A read covers the records that exist when it starts. It either reads all of them, or throws an {@link OperationFailedException} that
+ * holds the partial {@link ReadResult}; see {@link RecordQuery#allowPartial()}. A read gives up on a partition that is offline at the
+ * start, or makes no progress for three call timeouts. A query that does not fit the topic's partitions causes an
+ * {@code IllegalArgumentException}. A write returns its failures, so check its result. An interrupt ends any call with an
+ * {@link OperationInterruptedException}.
  *
  * <p>Thread-safe. Each call opens its own consumer or producer and closes it, so send many records in one call.
  *
- * <p>The gaps of a read are {@code VANISHED} for a missing or recreated topic and for records that retention or truncation removed,
- * {@code UNREACHABLE} for an offline or stalled partition, {@code DENIED} for a missing ACL, {@code FAILED} for a start beyond the end or
- * an unreadable record, and {@code NOT_ASKED} at the scan limit. A corrupt batch is a {@code FAILED} gap with its offsets. If a new leader
- * cannot report its log end offset, the read ends where a consumer's would, and {@link ReadResult#describe()} says so. Reads fetch 4 MB
- * from each broker at a time, unless {@code fetch.max.bytes} is set. {@code follow} notices new partitions within 5 s. The message of an
- * interrupted copy has the offsets at which to continue.
+ * <p>A read reports each part that it could not read as a gap. The kind of the gap is {@code VANISHED} for a missing or recreated topic and
+ * for records that retention or truncation removed, {@code UNREACHABLE} for an offline or stalled partition, {@code DENIED} for a missing
+ * ACL, {@code FAILED} for a start beyond the end or an unreadable record, and {@code NOT_ASKED} at the scan limit. A corrupt batch is a
+ * {@code FAILED} gap with its offsets. If a new leader cannot report its log end offset, the read ends at the last record that a consumer
+ * can fetch, and {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless {@code fetch.max.bytes} is set.
+ * {@code follow} notices new partitions within 5 s. If a copy is interrupted, the exception's message has the offsets at which to continue.
  *
- * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Without {@code DESCRIBE_CONFIGS}, a
- * missing key for a compacted topic is noticed only by the broker, which rejects the whole batch. With
- * {@code auto.create.topics.enable}, a topic that is deleted during a write may come back: the producer cannot disable
- * that.
+ * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Without {@code DESCRIBE_CONFIGS}, a missing key for a
+ * compacted topic is noticed only by the broker, which rejects the whole batch. With {@code auto.create.topics.enable}, a topic that is
+ * deleted during a write may be created again, because a producer cannot opt out of automatic topic creation.
  */
 public final class Records {
     private final Cluster cluster;
@@ -66,7 +66,7 @@ public final class Records {
      * Returns the operations for an {@code Admin} of your own. Most programs use {@code Quorate.records()} instead.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param clientSettings for consumers and producers of the same cluster, with {@code bootstrap.servers}
+     * @param clientSettings the settings for consumers and producers of the same cluster, with {@code bootstrap.servers}
      * @param callTimeout how long a single call to the cluster may take, more than zero
      * @param closed whether the {@code Admin} is being closed, which ends running reads
      * @return the operations
@@ -134,8 +134,8 @@ public final class Records {
     /**
      * Streams records as they arrive, including from partitions that are added meanwhile. Starts at the end, unless the query has a start.
      * Returns when {@code stop} is true, at the query's limit or end offsets, or when the {@code Quorate} is closed. With
-     * {@link RecordQuery#allowPartial()}, an offline partition is a gap until it is back, and reading then resumes at the previous
-     * position.
+     * {@link RecordQuery#allowPartial()}, an offline partition is reported as a gap until it is online again, and reading then resumes at
+     * the previous position.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -208,18 +208,23 @@ public final class Records {
     /**
      * Copies the records that a query selects, with the bytes of their keys, values and headers. They get new timestamps, so that retention
      * does not delete them at once, and are partitioned by key. The source's end offsets are captured first, so the target may be the
-     * source. Stops at the first record that cannot be written. The source is not changed: a second call copies them again.
+     * source. Stops at the first record that cannot be written. The source is not changed: a second call copies the records again.
      *
      * <p>Compresses with gzip, except on Event Hubs or if the client settings have a {@code compression.type}; zstd and lz4 are faster.
-     * Unless they have a {@code batch.size}, batches are as large as the target and the heap allow, up to 512 KB, or 16 KB without
-     * {@code DESCRIBE_CONFIGS} on the target. Records without a key change their partition once for each batch.
+     * Unless the client settings have a {@code batch.size}, batches are as large as the target topic and the heap allow, up to 512 KB.
+     * Without {@code DESCRIBE_CONFIGS} on the target, that limit is 16 KB. Records without a key go to one partition until a batch is full,
+     * and then to another.
      *
-     * <p>In a compacted target, each key ends with its newest record in the source, which may be a tombstone, and replaces what the target
-     * had. A record is left out if another partition has its key with a later timestamp. So that a copy can be made in parts, this includes
-     * records before the start offsets and in partitions that are not selected: they are read and filtered, but not copied. The copy
-     * continues but is not a success if the newest record is unknown: timestamps are equal or missing, those records cannot be read, or
-     * keys that are not in their default partition exceed an eighth of the heap (about 130 bytes a key). Without {@code DESCRIBE_CONFIGS}
-     * on the target, it is treated as not compacted. The copy can then be a success, and {@link CopyResult#describe()} has a note.
+     * <p>If the target is compacted, the newest source record of each key, which may be a tombstone, replaces the target's value for that
+     * key. A record is not copied if another source partition has the same key with a later timestamp. So that you can copy a topic in
+     * parts, this comparison includes records before the start offsets and in unselected partitions. Those records are read and filtered,
+     * but not copied.
+     *
+     * <p>If the newest record of a key cannot be determined, the copy continues, but its result is not a success. This happens if
+     * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It also happens if keys are outside the
+     * partition that the default partitioner would choose, and tracking the keys needs more than an eighth of the heap (about 130 bytes per
+     * key). Without {@code DESCRIBE_CONFIGS} on the target, the target is treated as not compacted. The copy can then be a success, and
+     * {@link CopyResult#describe()} has a note.
      *
      * @param query selects the records
      * @param topic the target, which must exist and not be internal
@@ -236,9 +241,9 @@ public final class Records {
 
     /**
      * Copies as {@link #copy(RecordQuery, String)} does, but your function builds each new record: to keep its timestamp or partition,
-     * change its headers, or choose its topic. A target is checked when its first record arrives. For a compacted target, the new keys and
-     * the source's timestamps are compared, and a copy of part of a topic also maps the records that it only compares, so the mapping and
-     * filters should have no side effects.
+     * change its headers, or choose its topic. A target is checked when its first record arrives. For a compacted target, the newest record
+     * of each key is determined from the mapped keys and the source timestamps. When you copy part of a topic, the function is also called
+     * for records that are only compared and not copied. The function and the query's filters should therefore have no side effects.
      *
      * @param query selects the records
      * @param mapping receives each raw record; an exception from it ends the copy, and is reported as a gap in the result

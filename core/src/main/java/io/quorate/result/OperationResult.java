@@ -30,8 +30,9 @@ public interface OperationResult {
     }
 
     /**
-     * Throws unless the operation {@linkplain #isSuccess() succeeded}. The results of reassignments and durability runs are
-     * more lenient, for example with a run that the caller cancelled: {@link #requireSuccess()} never is.
+     * Throws unless the operation {@linkplain #isSuccess() succeeded}. The results of reassignments and durability changes (in
+     * {@code quorate-reassignment}) do not throw for some unsuccessful outcomes, such as a run that the caller cancelled.
+     * {@link #requireSuccess()} throws for every unsuccessful outcome.
      *
      * @return this result
      * @throws OperationFailedException with {@link #describe()} as its message
@@ -45,8 +46,8 @@ public interface OperationResult {
     }
 
     /**
-     * Throws unless {@link #isSuccess()}, for every kind of result. The {@linkplain io.quorate.error.KafkaOperationException cause} says
-     * why.
+     * Throws unless {@link #isSuccess()}, for every kind of result. The {@linkplain io.quorate.error.KafkaOperationException cause} of the
+     * exception identifies the failure.
      *
      * @throws RuntimeException the exception from {@link #throwIfFailed()}, or {@link OperationFailedException} if that method does not
      *     throw
@@ -71,10 +72,10 @@ public interface OperationResult {
     }
 
     /**
-     * Adapts an operation that returns what it could not do, such as {@code GroupChanges.deleteGroups}.
+     * Adapts an operation that returns its failures, such as {@code GroupChanges.deleteGroups}.
      *
      * @param failures what was not done, and why
-     * @return a result that is a success if there are none
+     * @return a result that is a success if there are no failures
      */
     static OperationResult ofFailures(List<Gap> failures) {
         List<String> texts = failures.stream()

@@ -54,8 +54,8 @@ public record ConfigRisk(Risk risk, String reason) {
      *
      * @param topic the observed topic
      * @param key the Kafka config name
-     * @param before the effective configs now; a missing one is unknown, and counts as the worst value
-     * @param after the effective configs after the whole change, likewise
+     * @param before the effective configs now; a config that is missing from the map is unknown, and its worst value is assumed
+     * @param after the effective configs after the whole change; missing configs are treated as in {@code before}
      * @return one {@link Risk#SAFE} entry, or every risk with the most severe first
      */
     public static List<ConfigRisk> between(
@@ -64,11 +64,11 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * {@return the risks of a change of a broker config; if it is safe, at most a {@link #warning}} The effect on topics that inherit it is
-     * assessed by {@link #between}.
+     * {@return the risks of a change of a broker config; a safe change has at most a {@link #warning}} The effect on topics that inherit it
+     * is assessed by {@link #between}.
      * @param key the config name
      * @param before the effective value now; empty if there is none, or it is unknown
-     * @param after the effective value afterwards, likewise
+     * @param after the effective value afterwards; empty if there is none, or it is unknown
      */
     public static List<ConfigRisk> ofBroker(String key, Optional<String> before, Optional<String> after) {
         return BrokerRules.of(key, before, after);
@@ -94,7 +94,7 @@ public record ConfigRisk(Risk risk, String reason) {
                 : Optional.of(new ConfigRisk(allLed ? Risk.DURABILITY : Risk.DATA_LOSS, impact.describe()));
     }
 
-    /** {@return the configs on which the effect of others depends} */
+    /** {@return the names of the configs that influence the effect of changing other configs} */
     public static Set<String> contextKeys() {
         return Set.of(
                 EffectiveConfigs.CLEANUP_POLICY,

@@ -23,8 +23,8 @@ import java.util.function.UnaryOperator;
  * Converts the topics of a cluster into policies, as a starting point for a policy file. Only topic-level overrides are declared, not
  * configs inherited from brokers, so applying the policies to the same cluster changes nothing.
  *
- * <p>During a reassignment the replication factor is that of the target. It is left out where a replica is out of sync and a
- * reassignment cannot be ruled out, for example without DESCRIBE on the cluster.
+ * <p>During a reassignment, a policy declares the target replication factor of the reassignment. The policy omits the replication factor if
+ * a replica is out of sync and a reassignment cannot be ruled out, for example without DESCRIBE on the cluster.
  *
  * <pre>{@code
  * ExistingTopics existing = ExistingTopics.of(ClusterObserver.using(admin).observe());

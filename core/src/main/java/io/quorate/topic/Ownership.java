@@ -9,8 +9,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * The names of topics, groups, transactional ids and users that a declaration owns. Anything that exists under an owned
- * name without being declared is reported as a difference. Other names are never removed, and patterns and rules do not
+ * The names of topics, groups, transactional ids and users that a declaration owns. Anything that exists under an owned name without being
+ * declared is reported as a difference. Resources with other names are never removed, and the declaration's topic patterns and rules do not
  * apply to them.
  *
  * @param names the owned names: each a literal name, a prefix followed by {@code *}, or {@code *} for the whole cluster
@@ -21,7 +21,7 @@ public record Ownership(Set<String> names) {
     /**
      * Copies the names.
      *
-     * @throws IllegalArgumentException if one is empty
+     * @throws IllegalArgumentException if a name is empty
      */
     public Ownership {
         for (String name : names) {
@@ -42,7 +42,7 @@ public record Ownership(Set<String> names) {
      *
      * @param names the owned names or prefixes
      * @return the ownership
-     * @throws IllegalArgumentException if one is empty
+     * @throws IllegalArgumentException if a name is empty
      */
     public static Ownership of(String... names) {
         return new Ownership(new TreeSet<>(List.of(names)));
@@ -64,7 +64,7 @@ public record Ownership(Set<String> names) {
     }
 
     /**
-     * Returns whether an ACL's resource pattern is entirely owned. A pattern that also matches other names is not.
+     * Returns whether an ACL's resource pattern is entirely owned. A pattern that also matches names outside this ownership is not owned.
      *
      * @param pattern the resource pattern
      * @return {@code true} if every name that it matches is owned

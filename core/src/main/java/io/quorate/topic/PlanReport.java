@@ -29,7 +29,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     public enum Status {
         /** A fix is planned or in progress. */
         PLANNED,
-        /** The plan does not fix the difference; the entry says what would. */
+        /** The plan does not fix the difference; the entry says how to fix it. */
         LEFT_OUT,
         /** The state could not be read, so it is unknown whether there is a difference. */
         UNKNOWN,
@@ -44,7 +44,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
      *
      * @param subject the affected resource, for example a topic name
      * @param why the declared and the observed value
-     * @param risk the risk of the fix; if there are several, the most severe, and {@code why} names them all
+     * @param risk the risk of the fix; if the fix has several risks, this is the most severe one, and {@code why} names them all
      * @param decision how the difference is handled
      */
     public record Entry(String subject, String why, Risk risk, Decision decision) {}
@@ -65,11 +65,10 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     }
 
     /**
-     * Returns a copy of this report with an additional section.
+     * {@return a copy of this report with an additional section}
      *
      * @param section the section name
      * @param entries its differences
-     * @return the new report
      */
     public PlanReport with(String section, List<Entry> entries) {
         Map<String, List<Entry>> more = new LinkedHashMap<>(sections);

@@ -20,7 +20,7 @@ public enum Risk {
     AVAILABILITY("may stop writes"),
     /** Currently accepted records may be rejected, or reach consumers with different timestamps or an unsupported compression codec. */
     PRODUCER_BREAK("may break producers or consumers"),
-    /** Replicas must be copied between brokers: {@link Mode#REASSIGN} does it, at a rate that you choose. */
+    /** Replicas must be copied between brokers: {@link Mode#REASSIGN} copies them, at a rate that you choose. */
     HEAVY("copies replicas between brokers"),
     /** The fix removes a value that no policy declares, which may have been set deliberately. */
     UNKNOWN_OWNER("removes a value that no policy declares"),

@@ -26,9 +26,9 @@ import java.util.stream.Stream;
  */
 public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut> leftOut) implements Plan {
     /**
-     * Copies the lists. Only the list that {@link #steps()} returns carries a plan's preconditions and warnings. A plan made from a copy or
-     * a part of it lacks them, even if it equals the original: it adds partitions to a topic that has become compacted, which the original
-     * refuses.
+     * Copies the lists. Only the list that {@link #steps()} returns carries a plan's preconditions and warnings. A plan that you build from
+     * a copy or a part of that list lacks them, even if it equals the original plan. For example, such a plan adds partitions to a topic
+     * that has become compacted since planning, whereas the original plan refuses that step.
      */
     public TopicChanges {
         steps = PlannedSteps.copyOf(steps);
@@ -88,11 +88,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
                 : step.describe();
     }
 
-    /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
         return PlannedSteps.approval(steps)

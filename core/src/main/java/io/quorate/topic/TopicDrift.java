@@ -31,18 +31,14 @@ public sealed interface TopicDrift extends Finding {
     /** {@return the risk of fixing the drift; a plan assesses it in context, and names every risk} */
     Risk risk();
 
-    /**
-     * Describes what was expected and what was found.
-     *
-     * @return a sentence without a full stop
-     */
+    /** {@return the expected and the observed state, as a sentence without a full stop} */
     String describe();
 
     /** {@return what to do about it; a sentence without a full stop} */
     @Override
     String remedy();
 
-    /** {@return {@code ERROR} for a violation, as in a strict report; a start-up check may tolerate it} */
+    /** {@return {@code ERROR} for every violation, even if a start-up check would tolerate the violation} */
     @Override
     default Level level() {
         if (severity() == Severity.VIOLATION) {
@@ -110,7 +106,8 @@ public sealed interface TopicDrift extends Finding {
      * Part of a topic's state could not be read, so the topic could not be verified.
      *
      * @param topic the topic name
-     * @param gap what could not be read and why; it distinguishes denied from unreachable, and neither means that the topic is absent
+     * @param gap what could not be read and why; the gap distinguishes a denied request from an unreachable cluster, and neither means that
+     *     the topic is absent
      */
     record NotReadable(String topic, Gap gap) implements TopicDrift {
         @Override
@@ -197,7 +194,7 @@ public sealed interface TopicDrift extends Finding {
      * @param topic the topic name
      * @param declared the declared partition range
      * @param seen the actual partition count
-     * @param risk {@link Risk#ORDERING}, or worse where keys, compaction or Kafka Streams depend on the number
+     * @param risk {@link Risk#ORDERING}, or a more severe risk if keys, compaction or Kafka Streams depend on the partition count
      */
     record TooFewPartitions(String topic, PartitionRange declared, int seen, Risk risk) implements TopicDrift {
         @Override
@@ -320,7 +317,7 @@ public sealed interface TopicDrift extends Finding {
      * A topic with an owned name exists, but no policy declares it. Reconciliation never deletes it; use {@code TopicDeletion} for that.
      *
      * @param topic the topic name
-     * @param severity a violation if the policies are exact
+     * @param severity a violation if the policies are {@linkplain TopicPolicies.Builder#exact() exact}
      */
     record Undeclared(String topic, Severity severity) implements TopicDrift {
         @Override
@@ -350,7 +347,7 @@ public sealed interface TopicDrift extends Finding {
      * @param topic the topic name
      * @param key the config name
      * @param value the value of the override
-     * @param severity a violation if the policy is exact
+     * @param severity a violation if the policy is {@linkplain TopicPolicy#isExact() exact}
      */
     record UndeclaredOverride(String topic, String key, String value, Severity severity) implements TopicDrift {
         @Override
@@ -375,7 +372,7 @@ public sealed interface TopicDrift extends Finding {
      * @param topic the topic name
      * @param key the config name
      * @param seen the value and where it comes from
-     * @param severity a violation if the policy pins defaults
+     * @param severity a violation if the policy requires declared values to be set on the topic itself
      */
     record Inherited(String topic, String key, ConfigValue seen, Severity severity) implements TopicDrift {
         @Override

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of a cluster's topics: single topics, patterns of names, and rules for all.
+ * The declaration of a cluster's topics: single topics, patterns of names, and rules for all topics.
  *
  * <pre>{@code
  * TopicPolicies policies = TopicPolicies.builder()
@@ -68,12 +68,12 @@ public final class TopicPolicies {
     }
 
     /**
-     * Merges several declarations, for example one for each team. The patterns and rules of each still apply only to the
-     * names that it owns. The patterns of one that owns nothing apply to the names that no other owns.
+     * Merges several declarations, for example one for each team. The patterns and rules of each declaration still apply only to the names
+     * that it owns. If a declaration owns no names, its patterns apply to the names that no other declaration owns.
      *
      * @param declarations the declarations
      * @return the merged policies
-     * @throws IllegalArgumentException if two declare the same topic, own the same names, or are for different clusters
+     * @throws IllegalArgumentException if two declarations contain the same topic, own the same names, or are for different clusters
      */
     public static TopicPolicies merge(List<TopicPolicies> declarations) {
         TopicPolicies merged = JoinedPolicies.of(declarations);
@@ -113,7 +113,7 @@ public final class TopicPolicies {
     /**
      * Returns the rules for all topics, or for all {@linkplain #owned() owned} topics.
      *
-     * @return the rules; after a {@link #merge}, those for the entire cluster
+     * @return the rules; after a {@link #merge}, only the rules that apply to the entire cluster
      */
     public TopicRules rules() {
         return scopes.stream()
@@ -136,11 +136,7 @@ public final class TopicPolicies {
         return hasMultipleOwners();
     }
 
-    /**
-     * Returns whether this is a {@link #merge} of patterns or rules for different owned names, which one file cannot express.
-     *
-     * @return {@code true} if it is
-     */
+    /** {@return whether this is a {@link #merge} of patterns or rules for different owned names, which one file cannot express} */
     public boolean hasMultipleOwners() {
         return scopes.stream()
                 .anyMatch(scope -> !scope.isEmpty() && !scope.owned().equals(owned));
@@ -156,7 +152,7 @@ public final class TopicPolicies {
      *
      * @param change returns the replacement for a policy, or the policy itself
      * @return policies with the same rules and cluster id
-     * @throws IllegalArgumentException as {@link Builder#build()}
+     * @throws IllegalArgumentException in the same cases as {@link Builder#build()}
      */
     public TopicPolicies with(UnaryOperator<TopicPolicy> change) {
         Builder changed = copy();
@@ -172,7 +168,7 @@ public final class TopicPolicies {
      *
      * @param names the owned names; used only if these policies own none
      * @return policies with the same rules and cluster id
-     * @throws IllegalArgumentException as {@link Builder#build()}
+     * @throws IllegalArgumentException in the same cases as {@link Builder#build()}
      */
     public TopicPolicies exactFor(Ownership names) {
         Builder exact = copy().exact();
@@ -183,16 +179,16 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy whose start-up check fails only if a topic is unusable or less durable than declared, so that the
-     * previous version of an application can start after the next one has, for example, shortened a retention.
+     * Returns a copy whose start-up check fails only if a topic is unusable or less durable than declared. The previous version of an
+     * application can then still start after a newer version has, for example, shortened a retention.
      *
-     * <p>These still fail: a missing, denied, unreachable or recreated topic; broken co-partitioning; fewer replicas; a
-     * lower min ISR; unclean leader election; compaction or deletion that the declared {@code cleanup.policy} lacks; a
-     * broken rule other than those for names and partition counts; and a misspelled config key. Everything else is a
-     * warning, even for an exact policy. That includes fewer partitions and a lower {@code max.message.bytes}.
+     * <p>The following differences still fail the check: a missing, denied, unreachable or recreated topic; broken co-partitioning; fewer
+     * replicas; a lower min ISR; unclean leader election; compaction or deletion that the declared {@code cleanup.policy} lacks; a broken
+     * rule other than those for names and partition counts; and a misspelled config key. Everything else is a warning, even for an exact
+     * policy. For example, too few partitions and a lower {@code max.message.bytes} are only warnings.
      *
-     * <p>Reports and plans are the same as without it. It is not written to a policy file, and a {@link #merge} keeps it
-     * only if every declaration has it.
+     * <p>This option does not affect reports or plans, and is not written to a policy file. A {@link #merge} keeps the option only if every
+     * merged declaration has it.
      *
      * @return the same declaration, with a more lenient {@link #isHarmful}
      */
@@ -203,10 +199,11 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy whose rules apply only to the topics that it names, matches or owns. A check then reads no other
-     * team's topic, whose drift is never {@linkplain #isHarmful harmful}. Neither a policy file nor a {@link #merge} keeps this.
+     * Returns a copy whose rules apply only to the topics that it names, matches or owns. A check then skips the topics of other teams,
+     * because a drift in those topics is never {@linkplain #isHarmful harmful}. This restriction is not written to a policy file, and is
+     * lost in a {@link #merge}.
      *
-     * @return the same declaration, as {@code TopicReconciler.require} checks it
+     * @return the same declaration, restricted in the way that {@code TopicReconciler.require} restricts it
      */
     public TopicPolicies forOwnTopics() {
         Builder narrow = copy();
@@ -295,13 +292,14 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns whether a drift would harm an application that relies on these policies. Less than declared is harmful: a missing topic,
-     * fewer partitions or replicas, a shorter retention. More than declared is not, nor is a tuning config or an unreadable value. Every
-     * violation of an {@linkplain TopicPolicy#isExact() exact} policy is harmful. A broken rule is harmful on a topic that these policies
-     * name, match or own, but not on any other topic. {@link #failingIfUnsafe()} narrows all this.
+     * Returns whether a drift would harm an application that relies on these policies. A drift is harmful if the cluster provides less than
+     * declared: a topic is missing, or has fewer partitions, fewer replicas or a shorter retention. A drift is harmless if the cluster
+     * provides more than declared, a tuning config differs, or the principal may not read the configs. Every violation of an
+     * {@linkplain TopicPolicy#isExact() exact} policy is harmful. A broken rule is harmful on a topic that these policies name, match or
+     * own, but not on any other topic. {@link #failingIfUnsafe()} makes fewer drifts count as harmful.
      *
-     * <p>A retention of a topic that is declared only compacted, the compaction settings of one that is declared
-     * {@code delete}, and patterns that contradict each other are not harmful either.
+     * <p>A different retention is harmless if the topic is declared with {@code cleanup.policy=compact}. Different compaction settings are
+     * harmless if it is declared with {@code cleanup.policy=delete}. A contradiction between patterns is also harmless.
      *
      * @param drift a drift from a report of these policies
      * @return {@code true} if the application should not start
@@ -361,9 +359,9 @@ public final class TopicPolicies {
         private Builder() {}
 
         /**
-         * Adds a policy. Without any, only the rules are checked.
+         * Adds a policy. If no policy is added, only the rules are checked.
          *
-         * @param policy for a topic or a pattern
+         * @param policy the policy for a topic or a pattern
          * @return this builder
          */
         public Builder topic(TopicPolicy policy) {

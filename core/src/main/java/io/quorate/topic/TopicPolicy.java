@@ -20,7 +20,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of one topic, or of every topic whose name matches a pattern. What is not declared is not checked.
+ * The declaration of one topic, or of every topic whose name matches a pattern. Settings that are not declared are not checked.
  *
  * <pre>{@code
  * TopicPolicy orders = TopicPolicy.named("orders")
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Immutable and thread-safe. {@link TopicPolicies} combines several.
+ * <p>Immutable and thread-safe. {@link TopicPolicies} combines several policies.
  */
 public final class TopicPolicy {
     static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
@@ -121,7 +121,7 @@ public final class TopicPolicy {
         return configs;
     }
 
-    /** {@return whether the topic is declared keyed or compacted: adding partitions then breaks the order of a key} */
+    /** {@return whether the topic is declared keyed or compacted: adding partitions then breaks per-key ordering} */
     public boolean isKeyed() {
         return traits.contains(Trait.KEYED)
                 || configs.getOrDefault("cleanup.policy", "").contains("compact");
@@ -205,7 +205,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets the exact partition count. Without one, any count is accepted, and the topic is created only if it is
+         * Sets the exact partition count. If no count is set, any count is accepted, and the topic is created only if it is
          * {@linkplain #coPartitionedWith co-partitioned}.
          *
          * @param count the partition count; at least 1
@@ -228,7 +228,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets the replication factor. By default any is accepted, and Quorate chooses one for a new topic.
+         * Sets the replication factor. By default, any replication factor is accepted, and Quorate chooses one for a new topic.
          *
          * @param replicas the number of replicas; at least 1
          * @return this builder
@@ -245,7 +245,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Leaves the replication factor of a new topic to the cluster; an existing topic may have any. Needs Kafka 2.4.
+         * Gives a new topic the cluster's default replication factor. An existing topic may have any replication factor. Needs Kafka 2.4.
          *
          * @return this builder
          */
@@ -256,7 +256,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Requires as many partitions as another topic has, as a join by key does. A new topic gets that topic's count.
+         * Requires the same partition count as another topic, which a join by key needs. A new topic gets that topic's count.
          *
          * @param topic the other topic, which need not be declared
          * @return this builder
@@ -377,8 +377,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Declares that the order of records with the same key matters, so adding partitions is {@link Risk#DATA_LOSS}.
-         * Compacted topics always count as keyed.
+         * Declares that the order of records with the same key matters, so adding partitions has the risk {@link Risk#DATA_LOSS}. Compacted
+         * topics always count as keyed.
          *
          * @return this builder
          */
@@ -399,8 +399,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Requires declared values to be set on the topic itself. By default an equal broker default is accepted,
-         * although it can change later.
+         * Requires declared values to be set on the topic itself. By default an equal broker default is accepted, although that default can
+         * change later.
          *
          * @return this builder
          */

@@ -25,7 +25,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  * report.throwIfViolated();
  * }</pre>
  *
- * @param state the observed state; a planned change is applied only while it still holds
+ * @param state the observed state; a planned change is applied only if its topic still matches this state
  * @param drifts all violations and remarks
  * @param comparedTopics the number of topics compared
  */
@@ -111,7 +111,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
      * topic. {@code TopicReconciler.plan} also omits steps that brokers would reject.
      *
      * @param mode the allowed changes
-     * @param consents the accepted risks, by topic; they apply from mode {@link Mode#RECONCILE} up
+     * @param consents the accepted risks, by topic; they take effect only in modes {@link Mode#RECONCILE} and {@link Mode#REASSIGN}
      * @return the steps, and the drifts that remain with the reasons
      */
     public TopicChanges plan(Mode mode, Set<TopicConsent> consents) {

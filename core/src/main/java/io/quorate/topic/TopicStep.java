@@ -21,8 +21,8 @@ public sealed interface TopicStep {
     String describe();
 
     /**
-     * Creates a topic. With three or more replicas and no declared {@code min.insync.replicas}, it also gets the value 2 if the cluster's
-     * default is lower.
+     * Creates a topic. If the topic has three or more replicas and declares no {@code min.insync.replicas}, that config is set to 2 when
+     * the cluster's default is lower.
      *
      * @param topic the topic name
      * @param partitions the partition count
@@ -102,8 +102,8 @@ public sealed interface TopicStep {
      * @param id the topic id at planning time
      * @param set the configs to set
      * @param removed the keys that revert to the broker default
-     * @param before the effective values of these keys when it was planned, those of other configs on which the risk depends, and
-     *     under {@code default of KEY} the brokers' defaults of a key that is inherited or removed, if they are known
+     * @param before the effective values, at planning time, of the changed keys and of the other configs that the risk depends on. For a
+     *     key that is inherited or removed, the entry {@code default of KEY} holds the brokers' defaults, if they are known
      */
     record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
             implements TopicStep {

@@ -49,9 +49,9 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  * {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted, and those that plan or apply ACLs throw
  * {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
  *
- * <p>An ALLOW that an existing DENY cancels entirely is created, and the result is a failure. A password that ends with
- * a line break is refused; any other is stored even if no listener has its mechanism enabled. Passwords appear in no
- * result or log.
+ * <p>If an existing DENY entirely overrides a new ALLOW, the ALLOW is still created, but the result is a failure. A password that ends with
+ * a line break is refused; any other password is stored even if no listener has its mechanism enabled. Passwords appear in no result or
+ * log.
  */
 public final class AccessOperations {
     private final AdminCalls calls;
@@ -93,7 +93,7 @@ public final class AccessOperations {
     }
 
     /**
-     * Names the SCRAM users that brokers log in with, which brokers do not expose. If inter-broker authentication uses SCRAM and these
+     * Names the SCRAM users that brokers log in as. Brokers do not expose these names. If inter-broker authentication uses SCRAM and these
      * users are not named, replacing or deleting any password of that mechanism needs consent to {@link Risk#AVAILABILITY}.
      *
      * @param users their names, without {@code User:}
@@ -106,8 +106,8 @@ public final class AccessOperations {
     /**
      * Lists ACLs. Changes nothing.
      *
-     * @param filter selects the ACLs; with {@code PatternType.MATCH}, all that apply to a name, also by prefix or
-     *     wildcard
+     * @param filter selects the ACLs; with {@code PatternType.MATCH}, it selects all ACLs that apply to a name, including prefixed and
+     *     wildcard ACLs
      * @return the ACLs, sorted by their text
      * @throws io.quorate.error.ClusterReadException if they could not be read, for example without an authorizer
      */
@@ -126,33 +126,33 @@ public final class AccessOperations {
      *
      * @param acls the ACLs, for example those of an {@link io.quorate.access.AccessGrant}
      * @param consents the risks that you accept
-     * @return the steps, and what is left out and why
-     * @throws IllegalArgumentException if an ACL could never match, for example with a host name
+     * @return the steps, and the changes that are left out, with the reasons
+     * @throws IllegalArgumentException if an ACL could never match, for example because its host is a name instead of an IP address
      */
     public AccessChanges planAdd(Collection<AclBinding> acls, AccessConsent... consents) {
         return plan(reconciler().observe(), acls, List.of(), consents);
     }
 
     /**
-     * Plans to remove exactly these ACLs. Changes nothing. Each needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. If a
-     * principal has none of the ACLs given for a resource, the plan does not succeed: a name may be misspelled.
+     * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. If a
+     * principal has none of the ACLs given for a resource, applying the plan reports a failure, because a name may be misspelled.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept
-     * @return the steps, and what is left out and why
+     * @return the steps, and the changes that are left out, with the reasons
      */
     public AccessChanges planRemove(Collection<AclBinding> acls, AccessConsent... consents) {
         return plan(reconciler().observe(), List.of(), acls, consents);
     }
 
     /**
-     * Plans to remove the ACLs that match a filter now, with the consents of {@link #planRemove(Collection,
-     * AccessConsent...)}. Changes nothing. If none matches, the plan does not succeed: a misspelled filter must not
-     * look like revoked access.
+     * Plans to remove the ACLs that match a filter now. Needs the same consents as {@link #planRemove(Collection, AccessConsent...)}.
+     * Changes nothing. If no ACL matches, applying the plan reports a failure, so that a misspelled filter is not mistaken for revoked
+     * access.
      *
      * @param filter selects the ACLs
      * @param consents the risks that you accept
-     * @return the steps, and what is left out and why
+     * @return the steps, and the changes that are left out, with the reasons
      */
     public AccessChanges planRemove(AclBindingFilter filter, AccessConsent... consents) {
         AccessState state = reconciler().observe();
@@ -186,7 +186,7 @@ public final class AccessOperations {
     /**
      * Applies the steps of a plan as {@link AccessReconciler#applyPlan} does, even if other steps were left out.
      *
-     * @param plan what {@link #planAdd} or {@code planRemove} returned
+     * @param plan the plan from {@link #planAdd} or {@code planRemove}
      * @return a success if nothing was left out, and every step was done and read back
      * @throws IllegalArgumentException if it was planned for another cluster
      */
@@ -239,12 +239,13 @@ public final class AccessOperations {
     }
 
     /**
-     * Deletes a SCRAM credential. Open connections and ACLs are unaffected. Refused for the caller's own credential, for that of a
-     * {@linkplain #brokersLogInAs broker}, and for any credential if the caller has not been {@linkplain #as named}.
+     * Deletes a SCRAM credential. Open connections and ACLs are unaffected. The deletion is refused for the caller's own credential, for
+     * that of a {@linkplain #brokersLogInAs broker}, and for any credential if the caller has not been {@linkplain #as named}.
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism
-     * @param accepted {@link Risk#AVAILABILITY} if brokers may log in with it and their users are not named
+     * @param accepted {@link Risk#AVAILABILITY} to consent; needed if brokers may log in with this credential and their users were not
+     *     named with {@link #brokersLogInAs}
      * @return a success if the credential existed and is no longer listed
      * @throws IllegalArgumentException if the name is blank or the mechanism unknown
      */

@@ -55,17 +55,19 @@ import org.slf4j.LoggerFactory;
  * <p>Reading needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster; changes need {@code ALTER} and {@code ALTER_CONFIGS}.
  * Kafka 2.7 is needed for users (KIP-554), 2.6 for quotas (KIP-546). Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>A declared ACL is created even if an undeclared wildcard covers it, and implied operations do not count as drift. A grant that has
- * become the first ACL of a possibly open resource since planning is stale, unless you consented to {@code AVAILABILITY} for its principal.
+ * <p>A declared ACL is created even if an undeclared wildcard covers it, and implied operations do not count as drift. A resource without
+ * ACLs may be open to everyone, so its first ACL can lock other principals out. If the cluster has changed since planning so that a planned
+ * ACL would be the first on such a resource, the step is refused as stale, unless you consented to {@code AVAILABILITY} for the ACL's
+ * principal.
  *
- * <p>Brokers store an ACL with a CIDR host but never match it before {@code metadata.version} 4.4-IV1. If the version
- * is lower or unreadable, the ACL is not created, and steps that rely on it wait. A range is assumed to overlap every
- * other host. Steps that you assemble yourself, and restores, are not checked for ranges.
+ * <p>Brokers store an ACL with a CIDR host but never match it before {@code metadata.version} 4.4-IV1. If the version is lower or
+ * unreadable, the ACL is not created, and steps that rely on it are not applied. A range is assumed to overlap every other host. Steps that
+ * you assemble yourself, and restores, are not checked for ranges.
  *
- * <p>For each key, a client gets the quota of the first of these that has one: user and client id; user and default
- * client id; user; the same three for the default user; client id; default client id. An address falls back to the
- * default address. A step tightens a quota if some client gets a lower value or shares it with more clients, also by a
- * removal. A custom {@code client.quota.callback.class} is not considered.
+ * <p>For each quota key, a client gets the value of the first of these entities that sets the key: user and client id; user and default
+ * client id; user; default user and client id; default user and default client id; default user; client id; default client id. An IP
+ * address without a quota gets the default IP quota. A step tightens a quota if some client then gets a lower value, or shares its quota
+ * with more clients. Removing a quota can also have that effect. A custom {@code client.quota.callback.class} is not considered.
  */
 public final class AccessReconciler {
     private static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
@@ -97,7 +99,7 @@ public final class AccessReconciler {
     }
 
     /**
-     * Returns a reconciler with a custom timeout and clock. {@code Quorate.policy()} uses those of its {@code Quorate}.
+     * Returns a reconciler with a custom timeout and clock. {@code Quorate.policy()} uses the timeout and clock of its {@code Quorate}.
      *
      * @param admin a client of the cluster; the caller closes it
      * @param callTimeout the timeout of each call
@@ -112,7 +114,7 @@ public final class AccessReconciler {
     /**
      * Reads the cluster's ACLs, quotas and users. Changes nothing.
      *
-     * @return the observed state; anything that could not be read is a gap with its cause
+     * @return the observed state; anything that could not be read is reported as a gap, with the cause
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -170,10 +172,10 @@ public final class AccessReconciler {
     }
 
     /**
-     * Explains a plan, for use as a pull request check. Brokers validate its quotas if the principal may change them; otherwise the step
-     * says so. Changes nothing in the cluster.
+     * Explains a plan, for use as a pull request check. Brokers validate the quota steps if the principal may change quotas; otherwise the
+     * step's entry says that brokers did not validate it. Changes nothing in the cluster.
      *
-     * @param report what {@link #observe(AccessPolicy)} returned
+     * @param report the report from {@link #observe(AccessPolicy)}
      * @param mode the allowed changes
      * @param consents the accepted risks
      * @return an entry for each difference, which is {@code FAILED} if brokers would reject its step
@@ -299,10 +301,9 @@ public final class AccessReconciler {
     }
 
     /**
-     * Returns a copy that knows the calling principal, so that no change locks it out of the cluster.
+     * {@return a copy that knows the calling principal, so that no change locks it out of the cluster}
      *
      * @param who the principal that the client logs in as
-     * @return the reconciler
      */
     public AccessReconciler as(Caller who) {
         return new AccessReconciler(admin, callTimeout, time, who);

@@ -90,11 +90,7 @@ public record AccessResult(
         return Reasons.from(done + held + "\n" + after.describe(), reasons.flatMap(some -> some));
     }
 
-    /**
-     * Returns the result as a JSON object with {@code success}, {@code text} and {@code report}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
         return JsonWriter.lines(JsonParts.result(isSuccess(), describe())

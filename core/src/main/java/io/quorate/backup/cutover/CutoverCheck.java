@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * Decides whether clients can cut over from a source cluster to its mirror. It makes no requests: read both clusters first, with
- * {@code CutoverObserver}. Data that could not be read never counts as passed.
+ * {@code CutoverObserver}. A rule never passes if the data that it needs could not be read.
  *
  * <p>Group positions are compared by record timestamp, so timestamps in a partition must not go backwards by more than the
  * {@linkplain Builder#repeatBudget repeat budget}. Record counts are also compared where possible. Immutable and thread-safe.
@@ -52,10 +52,9 @@ public final class CutoverCheck {
     }
 
     /**
-     * Returns a builder.
+     * {@return a builder}
      *
      * @param mapping the mapping from source to target topic names
-     * @return the builder
      */
     public static Builder builder(TopicMapping mapping) {
         return new Builder(mapping);
@@ -153,8 +152,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Declares the topics with transactional writes, for which offset differences are not record counts. By default, only topics whose
-         * log ends with a transaction marker are detected.
+         * Declares the topics with transactional writes, for which offset differences are not record counts. By default, a topic is
+         * recognised as transactional only if its log ends with a transaction marker.
          *
          * @param names the topic names on the source
          * @return this builder

@@ -19,7 +19,10 @@ public record CutoverFinding(String subject, String seen, String remedy) impleme
         return new CutoverFinding(subject, seen, OPTIONAL + remedy);
     }
 
-    /** {@return {@code WARNING} if the remedy is optional, because the rule is accepted as unknown; otherwise {@code ERROR}} */
+    /**
+     * {@return {@code WARNING} if the remedy is optional, because the caller accepted that the rule cannot be verified; otherwise
+     * {@code ERROR}}
+     */
     @Override
     public Level level() {
         return remedy.startsWith(OPTIONAL) ? Level.WARNING : Level.ERROR;

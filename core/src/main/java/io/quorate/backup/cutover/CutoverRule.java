@@ -21,7 +21,7 @@ public enum CutoverRule {
     QUOTAS_EQUAL("quotas are the same", Consequence.BEHAVIOUR_CHANGES),
     /** Every source group has committed offsets on the target, and they are in range. */
     GROUPS_PRESENT("groups have committed offsets at the target", Consequence.RECORDS_LOST),
-    /** No group would skip unread records on the target, or reprocess more than the repeat budget allows. */
+    /** No group would skip unread records on the target, or reprocess more than {@link CutoverCheck.Builder#repeatBudget} allows. */
     COMMITS_NOT_AHEAD("groups skip no records and reprocess few", Consequence.RECORDS_LOST),
     /** No group has active members on either cluster. */
     NO_ACTIVE_MEMBERS("groups have no members", Consequence.RECORDS_LOST),

@@ -16,7 +16,8 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * A snapshot of the source or target cluster of a cutover. Data that was not read is a gap, and never counts as matching.
+ * A snapshot of the source or target cluster of a cutover. Data that was not read is recorded as a gap, and never counts as matching the
+ * other cluster.
  *
  * <p>Immutable. Created by {@code CutoverObserver}, or with the builder in tests.
  */
@@ -41,10 +42,9 @@ public final class SeenCluster {
     }
 
     /**
-     * Returns a builder with the given cluster state, and all other sections unavailable.
+     * {@return a builder with the given cluster state, and all other sections unavailable}
      *
      * @param state brokers, topics, topic configs
-     * @return the builder
      */
     public static Builder builder(ClusterState state) {
         return new Builder(state);
@@ -70,11 +70,7 @@ public final class SeenCluster {
         return members;
     }
 
-    /**
-     * Returns the records that groups read next.
-     *
-     * @return for each committed position, the first record at or after it; empty if there is none
-     */
+    /** {@return the first record at or after each committed position, which the group reads next; empty if there is no such record} */
     public Observed<Map<RecordPosition, Optional<RecordStamp>>> records() {
         return records;
     }

@@ -11,11 +11,7 @@ public sealed interface TopicMapping {
      */
     String targetName(String sourceTopic);
 
-    /**
-     * Returns the mapping of MirrorMaker's {@code IdentityReplicationPolicy}.
-     *
-     * @return a mapping that leaves names unchanged
-     */
+    /** {@return the mapping of MirrorMaker's {@code IdentityReplicationPolicy}, which leaves names unchanged} */
     static TopicMapping sameNames() {
         return new SameNames();
     }

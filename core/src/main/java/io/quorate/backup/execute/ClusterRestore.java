@@ -43,17 +43,19 @@ import org.apache.kafka.clients.admin.Admin;
  * restore.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>A restore creates and sets what is missing. It deletes nothing, and is idempotent. A group that has advanced since the backup keeps
- * its offsets, and offsets that do not apply to the target are warnings. On a target with topics, a config change that is risky or lowers a
- * limit needs {@link RestoreOptions.Builder#consent}. Before the first write, the brokers check each creation, config and quota
- * ({@code validateOnly}); if they refuse one, nothing is written. Records are not in a backup, nor are passwords of SCRAM users.
+ * <p>A restore creates missing resources and sets missing values. It deletes nothing, and is idempotent. A group that has advanced since
+ * the backup keeps its offsets, and offsets that do not apply to the target are reported as warnings. On a target with topics, a config
+ * change that is risky or lowers a limit needs {@link RestoreOptions.Builder#consent}. Before the first write, the brokers check each
+ * creation, config and quota ({@code validateOnly}); if they refuse one, nothing is written. Records are not in a backup, nor are passwords
+ * of SCRAM users.
  *
  * <p>Requires Kafka 2.3 to alter configs (KIP-339), 2.6 for quotas (KIP-546), and 2.8 to restore exact offsets, which
  * relies on topic ids (KIP-516). Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>A topic whose replica lists or configs the service did not report is not created. Hidden topics do not prevent restoring the others,
- * but broker configs that could harm one are refused then. A plan names partitions in which a group had no committed offset. A share group
- * resumes at its start offset, so records that it had acknowledged beyond it may be delivered again.
+ * <p>A topic whose replica lists or configs the service did not report is not created. If some topics are hidden from the principal, the
+ * other topics are still restored, but broker config changes that could harm a hidden topic are refused. A plan names partitions in which a
+ * group had no committed offset. A share group resumes at its start offset, so records that it had acknowledged beyond that offset may be
+ * delivered again.
  */
 public final class ClusterRestore {
     private final AdminCalls calls;
@@ -68,20 +70,18 @@ public final class ClusterRestore {
     }
 
     /**
-     * Returns a restore with default settings.
+     * {@return a restore with default settings}
      *
      * @param admin a client of the target; the caller closes it
-     * @return the restore
      */
     public static ClusterRestore using(Admin admin) {
         return builder(admin).build();
     }
 
     /**
-     * Returns a builder.
+     * {@return a builder}
      *
      * @param admin a client of the target; the caller closes it
-     * @return the builder
      */
     public static Builder builder(Admin admin) {
         return new Builder(admin);
@@ -101,9 +101,8 @@ public final class ClusterRestore {
     }
 
     /**
-     * Applies a plan. Nothing is written if the target has changed since planning, or if the brokers reject a step
-     * during validation. A step that fails later does not block the others, except that an ALLOW ACL waits for the DENY
-     * ACLs that restrict it.
+     * Applies a plan. Nothing is written if the target has changed since planning, or if the brokers reject a step during validation. A
+     * step that fails later does not block the others, except that an ALLOW ACL is created only after the DENY ACLs that restrict it.
      *
      * @param plan the plan
      * @return the result of each step

@@ -22,11 +22,7 @@ public final class RestoreException extends KafkaOperationException {
         this.result = result;
     }
 
-    /**
-     * Returns the result of the restore, with the outcome of each step.
-     *
-     * @return the result; {@code null} after serialisation
-     */
+    /** {@return the result of the restore, with the outcome of each step; {@code null} after this exception is serialised} */
     public RestoreResult result() {
         return result;
     }

@@ -9,8 +9,8 @@ public enum OffsetRestore {
     /** Restores exact offsets if the cluster id and topic id match the backup, and warns otherwise. Topic ids require Kafka 2.8. */
     EXACT,
     /**
-     * Restores exact offsets where they are valid, and otherwise the first offset at or after the timestamp of the group's next record.
-     * Records may be reprocessed, but none is skipped if the target has the same records in the same order.
+     * Restores exact offsets where they are valid. Elsewhere, commits the first offset at or after the timestamp of the group's next
+     * record. Records may be reprocessed, but none is skipped if the target has the same records in the same order.
      */
     BY_TIMESTAMP
 }

@@ -148,7 +148,7 @@ public final class RestoreOptions {
         /**
          * Limits the restore to these topics and groups, with their configs. Offsets are restored if their topic or their group is named.
          * Broker configs, ACLs, quotas and users are left alone. Planning throws an {@link IllegalArgumentException} for a name that is not
-         * in the backup. If not set, everything is restored, including what was deleted on purpose.
+         * in the backup. If not set, everything is restored, including resources that were deleted on purpose.
          *
          * @param topics the names of topics; empty for none
          * @param groups the ids of groups; empty for none
@@ -209,7 +209,7 @@ public final class RestoreOptions {
          * cumulative, and a consent that is not needed has no effect.
          *
          * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code configs of topic orders retention.ms}
-         * @param risks the accepted risks; the step stays refused if it has another one
+         * @param risks the accepted risks; the step stays refused if it has a risk that is not accepted
          * @return this builder
          */
         public Builder consent(String subject, Risk... risks) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a restore will do, or why it is refused. Nothing has been changed yet.
+ * The steps of a restore, including any refused steps and the reasons for refusing them. Nothing has been changed yet.
  *
  * @param backup the backup to restore
  * @param targetId the id of the target cluster
@@ -50,18 +50,14 @@ public record RestorePlan(
         return steps.stream().filter(step -> step.outcome() == outcome).toList();
     }
 
-    /**
-     * Returns the steps that write.
-     *
-     * @return those that create or change something, in order; empty if there is nothing to do
-     */
+    /** {@return the steps that create or change something, in order; empty if there is nothing to do} */
     public List<RestoreStep> writes() {
         return steps.stream().filter(RestoreStep::isWrite).toList();
     }
 
     /**
      * Returns the reasons why this plan no longer matches the target. A planned change that is already in effect, possibly from an earlier
-     * run of this plan, does not make it stale. Nor does a group that has reached or passed a planned offset.
+     * run of this plan, does not make the plan stale. The plan also stays valid if a group has reached or passed a planned offset.
      *
      * @param now a plan of the same backup with the same options, made now
      * @return human-readable differences; empty if this plan can be applied
@@ -159,10 +155,8 @@ public record RestorePlan(
     }
 
     /**
-     * Returns the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings}. See
-     * {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings}; see
+     * {@code docs/json.md}}
      */
     @Override
     public String toJson() {

@@ -60,11 +60,7 @@ public sealed interface RestoreStep {
     /** {@return the details of the change, or the reason why it is not made} */
     String detail();
 
-    /**
-     * Returns whether the step writes to the cluster.
-     *
-     * @return {@code true} if it creates or changes something
-     */
+    /** {@return whether the step writes to the cluster, by creating or changing something} */
     default boolean isWrite() {
         return outcome() == Outcome.CREATE || outcome() == Outcome.CHANGE;
     }
@@ -90,11 +86,7 @@ public sealed interface RestoreStep {
             configs = Collections.unmodifiableMap(new TreeMap<>(configs));
         }
 
-        /**
-         * Returns the replication factor.
-         *
-         * @return how many replicas each partition gets
-         */
+        /** {@return the replication factor: the number of replicas that each partition gets} */
         public int replicationFactor() {
             return replicas.get(0).size();
         }
@@ -232,7 +224,8 @@ public sealed interface RestoreStep {
      * @param group the group
      * @param commits the offsets to commit, by partition
      * @param before the group's current committed offsets in these partitions
-     * @param typeName the type that it gets if it is new: {@code Share}, or {@code Classic} for all others
+     * @param typeName the type that the group gets if it is created: {@code Share} for a share group, and {@code Classic} for any other
+     *     group
      */
     record CommitOffsets(
             String group,

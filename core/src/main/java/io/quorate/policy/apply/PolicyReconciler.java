@@ -53,10 +53,9 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Returns a copy that knows the calling principal, so that no change locks it out of the cluster.
+     * {@return a copy that knows the calling principal, so that no change locks it out of the cluster}
      *
      * @param who the principal that the client logs in as
-     * @return the reconciler
      */
     public PolicyReconciler as(Caller who) {
         return new PolicyReconciler(topics, access.as(who));
@@ -93,7 +92,7 @@ public final class PolicyReconciler {
     /**
      * Plans from an earlier report, and omits steps that brokers would reject. Changes nothing in the cluster.
      *
-     * @param report what {@link #observe} returned
+     * @param report the report from {@link #observe}
      * @param mode the allowed changes
      * @param consents the accepted risks
      * @return the changes; {@link PolicyChanges#explain} says why each is made
@@ -105,11 +104,11 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Explains what {@link #plan(PolicyReport, Mode, PolicyConsents)} plans, for use as a pull request check. Brokers validate the steps
-     * for topics and quotas if the principal may make them. Otherwise Apache Kafka's rules are checked locally, and the step says so.
+     * Explains the plan that {@link #plan(PolicyReport, Mode, PolicyConsents)} makes, for use as a pull request check. Brokers validate the
+     * steps for topics and quotas if the principal may make them. Otherwise Apache Kafka's rules are checked locally, and the step says so.
      * Changes nothing in the cluster.
      *
-     * @param report what {@link #observe} returned
+     * @param report the report from {@link #observe}
      * @param mode the allowed changes
      * @param consents the accepted risks
      * @return the plan report, as text or JSON; its exit code is 1 if brokers would reject a step
@@ -183,7 +182,7 @@ public final class PolicyReconciler {
             access = List.copyOf(access);
         }
 
-        /** {@return whether every step was done; {@link PolicyReconciler#applyPlan} also counts what the plan left out} */
+        /** {@return whether every step was done; {@link PolicyReconciler#applyPlan} also fails if the plan left a violation out} */
         @Override
         public boolean isSuccess() {
             return steps().isSuccess();

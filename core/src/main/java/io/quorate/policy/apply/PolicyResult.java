@@ -32,11 +32,7 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
         return Reasons.concat(topics.describe(), "\n", access.describe());
     }
 
-    /**
-     * Returns the result as a JSON object with {@code success}, {@code text} and {@code report}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
         return JsonWriter.lines(JsonParts.result(isSuccess(), describe())

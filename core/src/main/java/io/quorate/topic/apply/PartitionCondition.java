@@ -2,11 +2,12 @@
 package io.quorate.topic.apply;
 
 /**
- * The partition filters of {@code kafka-topics.sh --describe}, with the script's meaning. They overlap, whereas {@code Quorate.health()}
- * reports a partition without a leader only as offline.
+ * The partition filters of {@code kafka-topics.sh --describe}, with the script's meaning. A partition can match several filters, whereas
+ * {@code Quorate.health()} reports a partition without a leader only as offline.
  *
- * <p>Unlike these filters, health never counts a full ISR as being at its minimum, {@code Partition.isUnderMinIsr} uses
- * the value that brokers enforce, and {@code Partition.isUnderReplicated()} compares with the target of a reassignment.
+ * <p>Other parts of Quorate differ from these filters. The health check never reports a partition as at min ISR if all its replicas are in
+ * sync. {@code Partition.isUnderMinIsr} uses the min ISR that brokers enforce. {@code Partition.isUnderReplicated()} compares the ISR with
+ * the target replicas of an ongoing reassignment.
  */
 public enum PartitionCondition {
     /** The partition has no leader. */

@@ -41,11 +41,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         results = List.copyOf(results);
     }
 
-    /**
-     * Returns whether every topic now matches its declaration and is usable.
-     *
-     * @return {@code true} if nothing is left to do; {@code false} while replicas are being copied
-     */
+    /** {@return whether every topic now matches its declaration and is usable; {@code false} while replicas are being copied} */
     public boolean isAsDeclared() {
         return after.isAsDeclared()
                 && results.stream()
@@ -183,11 +179,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         return Reasons.from(text, reasons(topic -> true, after.violations()));
     }
 
-    /**
-     * Returns the result as a JSON object with {@code success}, {@code text} and {@code report}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
         return JsonWriter.lines(JsonParts.result(isSuccess(), describe())

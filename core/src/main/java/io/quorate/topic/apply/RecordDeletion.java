@@ -36,14 +36,14 @@ import org.apache.kafka.common.TopicPartition;
  * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).requireSuccess();
  * }</pre>
  *
- * <p>Needs DELETE on the topics, and DESCRIBE on the groups to name them. Moving a group's offsets needs READ on it and on the topics. If
- * no broker responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns {@code Admin}
- * and closes it.
+ * <p>Needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. Moving a group's offsets needs READ on the
+ * group and on the topics. If no broker responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe.
+ * The caller owns {@code Admin} and closes it.
  *
  * <p>A plan is refused for an internal topic, {@code cleanup.policy=compact}, a partition without a leader, a time in the future, and an
- * offset beyond the end or inside an open transaction. If groups may be hidden or cannot be read, it says so but is not refused. A deletion
- * succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again; if a group could not
- * be moved, plan the same offsets again.
+ * offset beyond the end or inside an open transaction. If groups may be hidden or cannot be read, the plan says so but is not refused. A
+ * deletion succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again; if a
+ * group's committed offsets could not be moved, plan the same offsets again.
  */
 public final class RecordDeletion {
     private final AdminCalls calls;
@@ -57,12 +57,11 @@ public final class RecordDeletion {
     }
 
     /**
-     * Returns the record deletion API for a cluster.
+     * {@return the record deletion API for a cluster}
      *
      * @param admin a client of the cluster; the caller closes it
      * @param callTimeout the timeout of each call; must be positive
      * @param time the clock, used to reject timestamps in the future
-     * @return the new instance
      */
     public static RecordDeletion using(Admin admin, Duration callTimeout, Time time) {
         return new RecordDeletion(
@@ -72,7 +71,8 @@ public final class RecordDeletion {
     }
 
     /**
-     * {@return a copy that verifies a timestamp-based cutoff by reading the preceding record, as with {@code Quorate.connect}}
+     * {@return a copy that verifies a timestamp-based cutoff by reading the preceding record; instances from {@code Quorate.connect}
+     * already do so}
      * @param records the records API of the same cluster
      */
     public RecordDeletion checkWith(Records records) {
@@ -96,13 +96,15 @@ public final class RecordDeletion {
      * Plans to delete, in each partition, everything before the first record at or after a time, up to the last stable offset. Changes
      * nothing.
      *
-     * <p>Records without a timestamp are kept, with a note, unless an older record follows them. To find them after old records, this reads
-     * the record before each cutoff, which needs {@link #checkWith} and READ on the topic. Otherwise brokers reveal them only if their
-     * producer is idempotent (with READ), or if they fill a segment before newer records (Kafka 3.0). The rest count as old, and the plan
-     * says that it could not check.
+     * <p>The plan keeps records that have no timestamp, and notes that it does, unless they are followed by a record older than the given
+     * time. Kafka's lookup by timestamp skips records without a timestamp. To detect them after old records, this method reads the record
+     * before each cutoff offset, which needs {@link #checkWith} and READ on the topic. Without that read, it detects them in only two
+     * cases: an idempotent producer wrote them (this check also needs READ), or they fill a whole segment that newer records follow (this
+     * check needs Kafka 3.0). Undetected records without a timestamp are deleted as old records, and the plan says that it could not check
+     * for them.
      *
      * @param topic the topic
-     * @param before the time; one in the future is refused
+     * @param before the cutoff time; a time in the future is refused
      * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan plan(String topic, Instant before) {
@@ -112,8 +114,8 @@ public final class RecordDeletion {
     /**
      * Plans to delete every record that a topic has now, whatever its timestamp. Changes nothing.
      *
-     * <p>Records that are written after this call are kept, even if the plan is stored and applied later. So are those from the start of an
-     * open transaction onwards, and the plan warns of that.
+     * <p>Records that are written after this call are kept, even if the plan is stored and applied later. Records from the start of an open
+     * transaction onwards are also kept, and the plan warns about them.
      *
      * @param topic the topic
      * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
@@ -135,8 +137,8 @@ public final class RecordDeletion {
     }
 
     /**
-     * Reads back a plan that another process made. It keeps the reviewed offsets, even if it was planned by timestamp. {@link #apply}
-     * refuses it if it no longer holds, and says what has changed. Sends no request.
+     * Reads back a plan that another process made. The plan keeps the reviewed offsets, even if it was planned by timestamp. {@link #apply}
+     * refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
      *
      * @param json the result of {@link RecordDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint
@@ -162,8 +164,8 @@ public final class RecordDeletion {
     }
 
     /**
-     * Applies a plan. Nothing is deleted if it has problems, a consent is missing, the cluster id or a topic id differs, or a group would
-     * lose more than the plan says. After that, each partition succeeds or fails independently.
+     * Applies a plan. Nothing is deleted if the plan has problems, a consent is missing, the cluster id or a topic id differs, or a group
+     * would lose more than the plan says. Once these checks pass, each partition succeeds or fails independently.
      *
      * @param plan the plan
      * @param consents {@link Risk#DATA_LOSS} for each topic that loses records

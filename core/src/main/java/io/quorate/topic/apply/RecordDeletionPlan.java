@@ -108,7 +108,7 @@ public final class RecordDeletionPlan implements Plan {
         return cuts;
     }
 
-    /** {@return the groups that have not consumed up to the new log start offset; with gaps if there may be more} */
+    /** {@return the groups that have not consumed up to the new log start offset; the result has gaps if more groups may be affected} */
     public Observed<List<AffectedGroup>> groups() {
         return groups;
     }
@@ -118,7 +118,7 @@ public final class RecordDeletionPlan implements Plan {
         return problems;
     }
 
-    /** {@return the consents that applying it needs: {@link Risk#DATA_LOSS} for each topic that loses records} */
+    /** {@return the consents that are needed to apply the plan: {@link Risk#DATA_LOSS} for each topic that loses records} */
     public List<TopicConsent> requiredConsents() {
         return cuts.stream()
                 .filter(cut -> cut.deleted() > 0)
@@ -129,8 +129,8 @@ public final class RecordDeletionPlan implements Plan {
 
     /**
      * Returns a plan that also moves the committed offsets of the affected groups to the new log start offset. Otherwise a consumer with
-     * the default {@code auto.offset.reset=latest} also skips the records that are kept. Applying it is refused while such a group has
-     * members.
+     * the default {@code auto.offset.reset=latest} also skips the records that are kept. The returned plan cannot be applied while such a
+     * group has members.
      *
      * @return the plan
      */
@@ -207,8 +207,8 @@ public final class RecordDeletionPlan implements Plan {
     /**
      * Returns the plan as JSON: {@code clusterId}; {@code problems}; {@code cuts} with {@code topic}, {@code partition}, {@code before},
      * {@code logStart}, {@code logEnd} and {@code deleted}; {@code groups} with {@code groupId}, {@code topic}, {@code partition},
-     * {@code commit} (absent without one), {@code unread} and {@code needsMove}; {@code gaps} with {@code subject}, {@code kind} and
-     * {@code cause}; and {@code movesGroups}. {@link RecordDeletion#restorePlan} reads it back.
+     * {@code commit} (absent if the group has no committed offset), {@code unread} and {@code needsMove}; {@code gaps} with
+     * {@code subject}, {@code kind} and {@code cause}; and {@code movesGroups}. {@link RecordDeletion#restorePlan} reads it back.
      *
      * @return an object; later releases may add fields
      */

@@ -6,20 +6,16 @@ import java.util.Objects;
 
 /** How a start-up check handles an unreachable cluster, or a topic that does not exist yet. */
 public sealed interface StartUpPolicy {
-    /**
-     * Tries once.
-     *
-     * @return the policy
-     */
+    /** {@return a policy that tries the check only once} */
     static StartUpPolicy failFast() {
         return new FailFast();
     }
 
     /**
-     * Retries while that may help, with exponential backoff and jitter.
+     * Retries failures that may be temporary, with exponential backoff and jitter.
      *
      * <p>It retries while no broker responds, too few brokers have started for a new topic, or, in mode {@code VALIDATE}, a topic is
-     * missing. It pauses for 200 ms to 10 s.
+     * missing. The pause between attempts ranges from 200 ms to 10 s.
      *
      * @param timeout the time limit
      * @return the policy

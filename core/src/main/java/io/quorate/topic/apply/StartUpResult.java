@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * Whether an application may start with the topics that it found. Differences that {@linkplain TopicPolicies#isHarmful would harm it} are
- * violations; the others are warnings. A rollback fails the check if the newer version reduced a setting below what the older one declares,
- * such as a shorter retention; {@link TopicPolicies#failingIfUnsafe()} tolerates that. Immutable.
+ * violations; the others are warnings. An application that is rolled back fails the check if its newer version reduced a setting, such as
+ * the retention, below the value that the older version declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a difference such
+ * as a shorter retention. Immutable.
  */
 public final class StartUpResult implements OperationResult {
 
@@ -54,8 +55,8 @@ public final class StartUpResult implements OperationResult {
     /**
      * Evaluates the result of a check that ran in the background.
      *
-     * @param policies what was checked
-     * @param result what a {@link StartUpListener} received
+     * @param policies the policies that were checked
+     * @param result the result that a {@link StartUpListener} received
      * @return the verdict
      */
     public static StartUpResult of(TopicPolicies policies, ReconcileResult result) {
@@ -65,7 +66,7 @@ public final class StartUpResult implements OperationResult {
     /**
      * Re-evaluates the same findings with a different rule.
      *
-     * @param fails selects the violations among all differences; {@code drift -> true} is strict
+     * @param fails selects the violations among all differences; {@code drift -> true} makes every difference a violation
      * @return the new verdict
      */
     public StartUpResult failingOn(Predicate<TopicDrift> fails) {
@@ -141,11 +142,7 @@ public final class StartUpResult implements OperationResult {
                 + steps(true).map(step -> "\n" + step).collect(Collectors.joining());
     }
 
-    /**
-     * Returns the result as a JSON object with {@code success}, {@code text} and {@code report}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
         return JsonWriter.lines(JsonParts.result(isSuccess(), describe())

@@ -23,9 +23,10 @@ import org.apache.kafka.clients.admin.Admin;
  * Deletes a topic, using a plan that shows whether it is still in use. A deleted topic cannot be restored, and Kafka also deletes its
  * committed offsets.
  *
- * <p>Needs Kafka 3.1, DELETE on the topic, and DESCRIBE on the groups to name them. A plan is refused for an internal topic. If groups or
- * logs cannot be read, it says so but is not refused. Consumers without a group cannot be seen. If no broker responds, each method throws
- * {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Needs Kafka 3.1, DELETE on the topic, and DESCRIBE on the groups so that the plan can list them. A plan is refused for an internal
+ * topic. If groups or logs cannot be read, the plan says so but is not refused. Consumers without a group cannot be seen. If no broker
+ * responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns {@code Admin} and
+ * closes it.
  */
 public final class TopicDeletion {
     private final AdminCalls calls;
@@ -57,8 +58,8 @@ public final class TopicDeletion {
     }
 
     /**
-     * Reads back a plan that another process made. It keeps the consumer groups and the last write time that were reviewed. {@link #apply}
-     * refuses it if it no longer holds, and says what has changed. Sends no request.
+     * Reads back a plan that another process made. The plan keeps the consumer groups and the last write time that were reviewed.
+     * {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
      *
      * @param json the result of {@link TopicDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint
@@ -73,12 +74,12 @@ public final class TopicDeletion {
 
     /**
      * Deletes the topic by its id. Nothing is deleted if the plan has problems, the consent is missing, the cluster id or topic id differs,
-     * or the topic is used more than the plan says: another group is active or further behind, or records were written although the plan
-     * showed none from the last minute.
+     * or the topic is used more than the plan says. Use has increased if a group has become active or has fallen further behind. It has
+     * also increased if records were written after planning, unless the plan already showed a write within the preceding minute.
      *
      * @param plan the plan
      * @param consents {@code DATA_LOSS} for the topic, even if it is empty
-     * @return a success if the controller has deleted it; brokers may list it a moment longer
+     * @return a success if the controller has deleted the topic; brokers may list it a moment longer
      */
     public OperationResult apply(TopicDeletionPlan plan, TopicConsent... consents) {
         String topic = plan.topic();

@@ -74,12 +74,12 @@ public final class TopicDeletionPlan implements Plan {
         return activeGroups;
     }
 
-    /** {@return the groups with unread offsets, by partition; with a gap for everything that the plan could not read} */
+    /** {@return the groups with unread offsets, by partition; the result has a gap for everything that the plan could not read} */
     public Observed<List<AffectedGroup>> groups() {
         return records.groups();
     }
 
-    /** {@return the highest timestamp of a record, which producers usually set; empty if none was found} */
+    /** {@return the highest record timestamp in the topic, or empty if none was found; timestamps are usually set by producers} */
     public Optional<Instant> lastWrite() {
         return lastWrite;
     }
@@ -89,7 +89,7 @@ public final class TopicDeletionPlan implements Plan {
         return records.problems();
     }
 
-    /** {@return the consents that applying it needs: {@link Risk#DATA_LOSS} for the topic} */
+    /** {@return the consents that are needed to apply the plan: {@link Risk#DATA_LOSS} for the topic} */
     public List<TopicConsent> requiredConsents() {
         return List.of(new TopicConsent(topic, Risk.DATA_LOSS));
     }

@@ -5,10 +5,10 @@ import io.quorate.topic.TopicPolicies;
 import java.util.List;
 
 /**
- * What {@link TopicReconciler#inspect} found.
+ * The result of {@link TopicReconciler#inspect}.
  *
  * @param warnings one sentence for each probable mistake, with its remedy
- * @param declarations policies for the topics as they are; a missing topic gets one partition
+ * @param declarations policies that match the current state of the topics; the policy for a missing topic declares one partition
  */
 public record TopicInspection(List<String> warnings, TopicPolicies declarations) {
     /** Copies the warnings. */

@@ -41,9 +41,9 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Operations on single topics: list, read, create, and plan more partitions. To change topics, use {@link TopicReconciler} or
- * {@code Quorate.configs()}; to delete one, {@link TopicDeletion}.
+ * {@code Quorate.configs()}; to delete a topic, use {@link TopicDeletion}.
  *
- * <p>Returned topics include the targets of their reassignments if the principal has DESCRIBE on the cluster.
+ * <p>Returned topics include the target replicas of their ongoing reassignments if the principal has DESCRIBE on the cluster.
  *
  * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions,
  * and a {@code cleanup.policy} or retention that would lose their state is refused.
@@ -62,21 +62,19 @@ public final class TopicOperations {
     }
 
     /**
-     * Returns the operations, with a timeout of 10 s for each call.
+     * {@return the operations, with a timeout of 10 s for each call}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the operations
      */
     public static TopicOperations using(Admin admin) {
         return new TopicOperations(admin, Duration.ofSeconds(10));
     }
 
     /**
-     * Returns the operations with a custom timeout.
+     * {@return the operations with a custom timeout}
      *
      * @param admin a client of the cluster; the caller closes it
      * @param callTimeout the timeout of each call; must be positive
-     * @return the operations
      */
     public static TopicOperations using(Admin admin, Duration callTimeout) {
         return new TopicOperations(admin, callTimeout);
@@ -102,7 +100,7 @@ public final class TopicOperations {
      * @return the topic; empty if it does not exist
      * @throws TopicOperationException if it could not be described, for example without an ACL
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
-     * @deprecated use {@link #observe}, which does the same: elsewhere {@code describe} is human-readable text
+     * @deprecated use {@link #observe}, which does the same; in the rest of the API, {@code describe} returns human-readable text
      */
     @Deprecated
     public Optional<Topic> describe(String topic) {
@@ -151,10 +149,10 @@ public final class TopicOperations {
      * Creates a topic exactly as given, and waits up to the call timeout until each partition has a leader. Needs
      * CREATE and DESCRIBE on it.
      *
-     * <p>If the request times out, a topic of that name counts as created only if it has the given counts or assignment,
-     * and the given configs. Comparing configs needs DESCRIBE_CONFIGS on it.
+     * <p>If the request times out, a topic of that name counts as created only if it has the given partition count and replication factor
+     * (or replica assignment), and the given configs. Comparing configs needs DESCRIBE_CONFIGS on it.
      *
-     * @param topic its name, its counts or its replica assignment, and its configs
+     * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
      * @return the topic, read back from the cluster
      * @throws TopicOperationException if it exists, the brokers reject it, or it could not be read back
      */
@@ -166,8 +164,9 @@ public final class TopicOperations {
     /**
      * Like {@link #create(NewTopic)}, but leaves an existing topic as it is, whatever its settings.
      *
-     * @param topic its name, its counts or its replica assignment, and its configs
-     * @return whether it was created; after a timeout, {@code false} also if the topic could not be compared
+     * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
+     * @return whether the topic was created; also {@code false} if the request timed out and the topic could not be compared with the
+     *     requested settings
      * @throws TopicOperationException if the brokers reject it, or it could not be read back
      */
     @CanIgnoreReturnValue
@@ -176,8 +175,8 @@ public final class TopicOperations {
     }
 
     /**
-     * Reads the configs of a topic that are set on it or on its brokers, or affect durability and retention. Changes
-     * nothing.
+     * Reads the configs of a topic that are set on the topic or on its brokers, and the configs that affect durability and retention.
+     * Changes nothing.
      *
      * @param topic the topic name
      * @return the configs with their sources
@@ -214,13 +213,14 @@ public final class TopicOperations {
     }
 
     /**
-     * Plans to raise the partition count of an existing topic, with the checks and ACLs of a declared one. Changes nothing.
-     * Pass the plan to {@link TopicReconciler#applyPlan}, which fails if a consent is missing or the topic has more partitions.
+     * Plans to raise the partition count of an existing topic. The same checks run, and the same ACLs are needed, as for a topic that a
+     * policy declares. Changes nothing. Pass the plan to {@link TopicReconciler#applyPlan}, which fails if a consent is missing or the
+     * topic already has more partitions than {@code total}.
      *
      * @param topic the topic name
      * @param total the partition count afterwards; the plan is empty if the topic has that many
      * @param accepted {@link Risk#ORDERING}, because keys map to other partitions; a compacted topic needs {@link Risk#DATA_LOSS}
-     * @return the step, or why it is left out; it never creates a topic
+     * @return a plan with the step, or with the reason why the step is left out; the plan never creates a topic
      * @throws TopicOperationException if the topic does not exist or could not be read
      * @throws IllegalArgumentException if the name or the count is invalid
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -249,10 +249,10 @@ public final class TopicOperations {
     /**
      * Adds partitions. Keys then map to different partitions, and this cannot be rolled back. Needs ALTER on the topic.
      *
-     * <p>Refuses while a reassignment could give the new partitions a wrong replication factor: Kafka copies the length
-     * of an existing replica list, which then holds old and new replicas. Without DESCRIBE on the cluster, a
-     * reassignment is ruled out by a partition with as many replicas, all in sync. Kafka offers no way to exclude one
-     * that starts between the check and the write.
+     * <p>Refuses while a reassignment could give the new partitions a wrong replication factor: Kafka copies the length of an existing
+     * replica list, which then holds old and new replicas. Without DESCRIBE on the cluster, reassignments cannot be listed, so the method
+     * proceeds only if some partition has a replica list of that length with every replica in sync. Kafka offers no way to prevent a
+     * reassignment from starting between this check and the write.
      *
      * @param topic the topic name
      * @param from the current count, which guards against concurrent changes
@@ -267,12 +267,12 @@ public final class TopicOperations {
     }
 
     /**
-     * Sets configs of a topic, atomically. Refuses {@code min.insync.replicas} while an ISR is not full and the cluster
-     * keeps eligible leader replicas ({@link ElrImpact}); {@code Quorate.configs()} accepts consent to that.
-     * Needs DESCRIBE and ALTER_CONFIGS on the topic.
+     * Sets configs of a topic, atomically. Refuses {@code min.insync.replicas} while an ISR is not full and the cluster keeps eligible
+     * leader replicas ({@link ElrImpact}); {@code Quorate.configs()} can make that change with your consent. Needs DESCRIBE and
+     * ALTER_CONFIGS on the topic.
      *
      * @param topic the topic name
-     * @param values by key
+     * @param values the new config values, by key
      * @throws TopicOperationException if the brokers reject it, or the change would discard eligible leader replicas
      * @deprecated asks for no consent, even if records are lost; use {@code Quorate.configs()}
      */
@@ -324,8 +324,8 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @param time the time
-     * @return the offsets by partition, or the log end offset if all records are older. Records without a timestamp are not skipped if the
-     *     brokers reveal them; no record is fetched to check
+     * @return the offsets by partition, or the log end offset if all records are older. The lookup does not skip records without a
+     *     timestamp if it can detect them from the brokers' offset and producer metadata; it fetches no records to look for them
      * @throws TopicOperationException if one of them could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
@@ -377,7 +377,7 @@ public final class TopicOperations {
      * @param partitions the partitions; an empty set selects none
      * @param spec the offset to look up
      * @return the offsets by partition; partitions without such an offset are omitted
-     * @throws TopicOperationException if one of them does not exist or could not be read
+     * @throws TopicOperationException if one of the partitions does not exist or could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, Set<Integer> partitions, OffsetSpec spec) {
         return withoutAbsent(lookup.offsets(topic, query(spec), seen -> partitions.stream()

@@ -22,8 +22,8 @@ public interface TopicReassignment extends AutoCloseable {
      *
      * @param isDone whether every partition has as many replicas as declared
      * @param describe a human-readable summary of the completed and incomplete changes
-     * @param undone the reason for each topic that did not reach its declared replication factor; all other topics did. Empty if all
-     *     succeeded, or if it is unknown which did
+     * @param undone the reason for each topic that did not reach its declared replication factor; all other topics reached theirs. The map
+     *     is empty if all topics succeeded, or if it is unknown which topics succeeded
      */
     record Result(boolean isDone, String describe, Map<String, String> undone) implements OperationResult {
         /** Copies the map. */
@@ -49,7 +49,7 @@ public interface TopicReassignment extends AutoCloseable {
      * Sets or changes the replication throttle.
      *
      * @param bytesPerSecond the rate limit of each broker, in each direction
-     * @throws IllegalArgumentException if that is too low; nothing was changed
+     * @throws IllegalArgumentException if the rate is too low; nothing was changed
      */
     void throttle(long bytesPerSecond);
 

@@ -52,28 +52,30 @@ import org.slf4j.LoggerFactory;
  * <p>Any number of applications may reconcile concurrently. Tested with Kafka 4.3.1 and 3.9.2; changing configs
  * requires 2.3. Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>A step that another client has already made succeeds as {@code DONE_BY_ANOTHER}. After a timeout the topic is read
- * again, and the change is repeated once if it was not applied. Where two patterns contradict each other, that setting
- * is not changed, and the plan names both. Rules and patterns apply to the visible topics; the report names detected
- * hidden ones as "Not checked", without failing.
+ * <p>A step that another client has already made succeeds as {@code DONE_BY_ANOTHER}. After a timeout the topic is read again, and the
+ * change is repeated once if it was not applied. If two patterns declare contradictory values for a setting, that setting is not changed,
+ * and the plan names both patterns. Rules and patterns apply to the topics that the principal may describe. If other topics are detected,
+ * the report lists them as "Not checked", and they do not fail the check.
  *
  * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
- * cluster's defaults if those are higher. With one or two brokers it gets one replica on each and the default min ISR; stopped brokers
- * count, except with ZooKeeper, and controllers do not. The defaults are learned from a {@code validateOnly} request for one partition,
- * which counts against a mutation quota; a min ISR that is set on brokers but not on separate controllers needs {@code DESCRIBE_CONFIGS} on
- * the cluster. If the defaults cannot be read, the topic gets one replica on each of up to three brokers, the default factor on more, and
- * the default min ISR. A chosen value that the cluster rejects is left to the cluster. The result names what was chosen, and it is not
- * validated later.
+ * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
+ * min ISR. The broker count excludes controllers. It includes stopped brokers, except in ZooKeeper mode.
  *
- * <p>During a reassignment, the replication factor is that of the target, and no partitions are added. Without
- * {@code DESCRIBE} on the cluster, an extra replica that is out of sync is reported as not verified. A broker can still
- * describe a completed reassignment, so such a replica on a running broker is polled for up to 5 s before it counts as
- * drift.
+ * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request for one partition, which counts against a controller
+ * mutation quota. To see a min ISR that is set on the brokers but not on dedicated controllers, it needs {@code DESCRIBE_CONFIGS} on the
+ * cluster. If the defaults cannot be read, the topic inherits the default min ISR. It then gets one replica on each broker if the cluster
+ * has up to three brokers, and the default replication factor otherwise. If the cluster rejects a value that the reconciler chose, the
+ * cluster's default is used instead. The result names the chosen values. Later checks do not compare the topic with them.
+ *
+ * <p>During a reassignment, the reconciler compares the declaration with the target replication factor, and adds no partitions. Without
+ * {@code DESCRIBE} on the cluster, an extra replica that is out of sync is reported as not verified. A broker's metadata can still show a
+ * completed reassignment. So an extra replica on a running broker is polled for up to 5 s before it counts as drift.
  *
  * <p>An inherited config is evaluated on each broker, including synonyms such as {@code log.retention.hours}. A stopped broker is assumed
- * to have the defaults of the others, unless all replicas of a partition are on stopped brokers: then the worst case is assumed. At
- * start-up, and without {@code DESCRIBE_CONFIGS} on the cluster, the value is that of the broker that describes the topic. For the default
- * that replaces a removed override, the worst case is assumed unless all brokers of the topic can be read.
+ * to have the defaults of the other brokers. However, if all replicas of a partition are on stopped brokers, the worst value is assumed. In
+ * a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the value from the broker that describes the
+ * topic. When a step removes an override, the topic falls back to the broker default. The reconciler assumes the worst value for that
+ * default unless it can read the configs of all brokers that host the topic.
  */
 public final class TopicReconciler {
     private final Admin admin;
@@ -99,20 +101,18 @@ public final class TopicReconciler {
     }
 
     /**
-     * Returns a reconciler with default settings.
+     * {@return a reconciler with default settings}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the reconciler
      */
     public static TopicReconciler using(Admin admin) {
         return builder(admin).build();
     }
 
     /**
-     * Returns a builder.
+     * {@return a builder}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the builder
      */
     public static Builder builder(Admin admin) {
         return new Builder(admin);
@@ -150,7 +150,7 @@ public final class TopicReconciler {
     /**
      * Plans from an earlier report, and omits steps that brokers would reject. Changes nothing in the cluster.
      *
-     * @param report what {@link #observe} returned
+     * @param report the report from {@link #observe}
      * @param mode the allowed changes
      * @param consents the accepted risks, by topic
      * @return the changes; {@link TopicChanges#explain(TopicReport)} says why each is made
@@ -160,17 +160,16 @@ public final class TopicReconciler {
     }
 
     /**
-     * Explains what {@link #plan(TopicReport, Mode, TopicConsent...)} plans, and says which steps brokers have not
-     * validated.
+     * Explains the plan that {@link #plan(TopicReport, Mode, TopicConsent...)} makes, and says which steps brokers have not validated.
      *
-     * <p>Brokers validate new topics and config changes, including their policy plug-ins. Kafka charges validated partitions to a mutation
-     * quota, so if there is one, or quotas cannot be read, one topic with one partition is validated on behalf of all with the same
-     * replication factor and configs. For a principal that is read-only or throttled, or gets no answer, Apache Kafka's rules are applied
-     * locally. Added partitions are always checked locally, against the number of brokers and the KRaft controller's limit of 10,000 in one
-     * operation. A step that was not fully validated stays in the plan. {@code apply} does not validate first, because the write gets the
-     * same answer.
+     * <p>Brokers validate new topics and config changes, and run their policy plug-ins on them. Kafka charges validated partitions to the
+     * controller mutation quota. If such a quota is set, or quotas cannot be read, this method therefore validates only one
+     * single-partition topic for each combination of replication factor and configs. If the principal is read-only or throttled, or the
+     * brokers do not respond, the method checks Apache Kafka's rules locally. Added partitions are always checked locally, against the
+     * number of brokers and the KRaft controller's limit of 10,000 in one operation. A step that was not fully validated stays in the plan.
+     * {@code apply} does not validate first, because brokers run the same checks on the write itself.
      *
-     * @param report what {@link #observe} returned
+     * @param report the report from {@link #observe}
      * @param mode the allowed changes
      * @param consents the accepted risks, by topic
      * @return the plan, with text, JSON and an exit code
@@ -228,9 +227,9 @@ public final class TopicReconciler {
     /**
      * Applies changes that were planned earlier. A step is refused if its topic has changed since planning.
      *
-     * <p>A step is also refused if another config or a broker default that its risk depends on has changed, or if a topic that was to grow
-     * without consent to {@code DATA_LOSS} is compacted now. The last check needs the plan's own list of steps: a plan that you build from
-     * single steps does not get it.
+     * <p>A step is also refused if another config or a broker default that its risk depends on has changed. A step that adds partitions
+     * without consent to {@code DATA_LOSS} is refused if the topic has become compacted since planning. The compaction check needs the
+     * original plan's list of steps, so it is skipped for a plan that you build from individual steps.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan left no violation out
@@ -259,13 +258,13 @@ public final class TopicReconciler {
 
     /**
      * Checks the topics of an application that is starting, and logs the warnings. Changes nothing in the cluster. See {@link #ensure}.
-     * Rules cover only {@linkplain TopicPolicies#forOwnTopics its own topics}; {@link #observe} reports the others.
+     * Rules cover only {@linkplain TopicPolicies#forOwnTopics the application's own topics}; {@link #observe} checks all topics.
      *
-     * @param policies what the application needs
+     * @param policies the topics that the application needs
      * @param timeout the limit for the whole check
      * @return the result, which may have warnings
-     * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application; {@link
-     *     TopicPolicies#failingIfUnsafe()} tolerates more
+     * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application; {@link TopicPolicies#failingIfUnsafe()}
+     *     tolerates more differences
      */
     @CanIgnoreReturnValue
     public StartUpResult require(TopicPolicies policies, Duration timeout) {
@@ -273,9 +272,9 @@ public final class TopicReconciler {
     }
 
     /**
-     * Like {@link #require(TopicPolicies, Duration)}, and changes what the mode allows without a consent.
+     * Like {@link #require(TopicPolicies, Duration)}, but also makes the changes that the mode allows without a consent.
      *
-     * @param policies what the application needs
+     * @param policies the topics that the application needs
      * @param mode the allowed changes
      * @param timeout the limit for the whole check
      * @return the result, which may have warnings
@@ -290,19 +289,20 @@ public final class TopicReconciler {
     }
 
     /**
-     * Checks the topics of an application that is starting, and changes what the mode allows. It reads only what is declared, so a
-     * producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To get past a frozen broker, the client
-     * needs a {@code request.timeout.ms} of about a sixth of the timeout.
+     * Checks the topics of an application that is starting, and makes the changes that the mode allows. The check reads only the declared
+     * topics and settings, so a producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To fail over
+     * from an unresponsive broker in time, the {@code Admin} client needs a {@code request.timeout.ms} of about a sixth of {@code timeout}.
      *
-     * <p>On a busy machine that client may wait several times as long, unless {@code metadata.recovery.rebootstrap.trigger.ms} (clients of
-     * 4.0 or newer) is just under twice that value. A rebootstrap forgets the discovered brokers, so list several in
-     * {@code bootstrap.servers}. {@code Quorate.connect} sets both timeouts. Only rules, patterns, owned names and the search for a similar
-     * name list all topics.
+     * <p>On a busy machine, the client may wait for that broker several times longer than {@code request.timeout.ms}. To prevent this, set
+     * {@code metadata.recovery.rebootstrap.trigger.ms} (kafka-clients 4.0 or newer) to just under twice {@code request.timeout.ms}. A
+     * rebootstrap forgets the discovered brokers, so list several brokers in {@code bootstrap.servers}. {@code Quorate.connect} sets both
+     * timeouts. The check lists all topics only if the policies have rules, patterns or owned names, or to suggest a similar name for a
+     * missing topic.
      *
-     * <p>Rules without owned names read every topic, so that {@link StartUpResult#failingOn} can judge them all. If
-     * other teams' topics do not matter, pass {@link TopicPolicies#forOwnTopics()}, here and to {@link #start}.
+     * <p>If the policies have rules but own no names, the check reads every topic, so that {@link StartUpResult#failingOn} can judge them
+     * all. If other teams' topics do not matter, pass {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
      *
-     * @param policies what the application needs
+     * @param policies the topics that the application needs
      * @param mode the allowed changes
      * @param timeout the limit for the whole check, apart from {@link Builder#reassignWithin}
      * @param consents the accepted risks, topic by topic
@@ -325,7 +325,7 @@ public final class TopicReconciler {
      * Checks for mistakes around the topics that an application uses without declaring them. Changes nothing in the
      * cluster.
      *
-     * @param usage what the application uses
+     * @param usage the topics that the application uses
      * @param timeout the limit for all calls together
      * @return warnings, and policies that would declare the topics
      * @throws io.quorate.observe.ClusterObservationException if no broker responds in time, or the login fails
@@ -341,9 +341,9 @@ public final class TopicReconciler {
     }
 
     /**
-     * Applies policies at application start-up, and handles an unreachable cluster according to the start-up policy.
-     * The result is strict; {@link StartUpResult#of} judges it as {@link #require} does. Replicas are reassigned only if
-     * {@link Builder#reassignWithin} is set, because that can take hours.
+     * Applies policies at application start-up, and handles an unreachable cluster according to the start-up policy. The result counts
+     * every violation as a failure; pass it to {@link StartUpResult#of} to tolerate harmless differences, as {@link #require} does.
+     * Replicas are reassigned only if {@link Builder#reassignWithin} is set, because that can take hours.
      *
      * @param policies the declared topics
      * @param mode the allowed changes
@@ -422,7 +422,7 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets how long to wait for a reassignment in {@link Mode#REASSIGN}; it continues after the timeout. By default
+         * Sets how long to wait for a reassignment in {@link Mode#REASSIGN}; the reassignment continues after the timeout. By default
          * {@code apply} does not wait, and start-up checks do not reassign.
          *
          * @param timeout the maximum time to wait; zero disables waiting
@@ -447,10 +447,9 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets the reassignment engine. Default: that of {@code io.quorate:quorate-reassignment}, if it is on the class
-         * path.
+         * Sets the reassignment engine. Default: the engine in {@code io.quorate:quorate-reassignment}, if it is on the class path.
          *
-         * @param engine for example one that keeps a journal
+         * @param engine the engine, for example one that keeps a journal
          * @return this builder
          */
         public Builder reassigner(TopicReassigner engine) {
@@ -471,7 +470,7 @@ public final class TopicReconciler {
 
         /**
          * Lets a start-up check that cannot connect report the cause, with a {@link io.quorate.observe.ConnectionDiagnosis}. An
-         * unresponsive port then adds about 4 s to its timeout. {@code Quorate.connect} sets this.
+         * unresponsive port then adds about 4 s to the check's timeout. {@code Quorate.connect} sets this.
          *
          * @param clientSettings the settings that the {@code Admin} was created with
          * @return this builder
@@ -482,9 +481,10 @@ public final class TopicReconciler {
         }
 
         /**
-         * Lets changes of the replication factor take claims. If not set, they are refused on a cluster that uses claims.
+         * Lets the reconciler take claims (expiring locks) when it changes replication factors. If not set, such changes are refused on a
+         * cluster that uses claims.
          *
-         * @param ofCluster from {@code Quorate.claims()}
+         * @param ofCluster the cluster's claims, from {@code Quorate.claims()}
          * @return this builder
          */
         public Builder claims(Claims ofCluster) {

@@ -110,7 +110,7 @@ public final class TopicUsage {
          * Adds a Kafka Streams application.
          *
          * @param applicationId its {@code application.id}
-         * @param replicationFactor its {@code replication.factor}; -1, the default, leaves it to the cluster
+         * @param replicationFactor its {@code replication.factor}; -1, the default, uses the cluster's default
          * @return this builder
          */
         public Builder streams(String applicationId, int replicationFactor) {
@@ -119,8 +119,8 @@ public final class TopicUsage {
         }
 
         /**
-         * Adds a topic to which the framework is about to add partitions. The inspection names the visible Kafka Streams applications
-         * that this may stop.
+         * Adds a topic to which the framework is about to add partitions. The inspection names the visible Kafka Streams applications that
+         * the new partitions may stop.
          *
          * @param topic the topic name
          * @return this builder

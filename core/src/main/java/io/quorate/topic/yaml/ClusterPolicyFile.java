@@ -26,27 +26,28 @@ import java.util.List;
  * users: [shop]                            # SCRAM users; passwords are not stored here
  * }</pre>
  *
- * <p>Several files can form one declaration, for example one for each team: a name has one owner, and only the owner's file may configure
- * it.
+ * <p>Several files can form one declaration, for example one for each team. Only one file may own a resource name, and only that file may
+ * configure the resource.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *
- * <p>These values can never match, and are refused unless the top-level key {@code verbatim} lists them:
+ * <p>The following values are probably mistakes, because they can never match a client or a resource. They are refused unless the top-level
+ * key {@code verbatim} lists them:
  *
  * <ul>
- *   <li>a host that is not the text of an IP address as brokers print it: {@code localhost}, {@code 10.0.0.*}, {@code ::1}; or
- *       {@code 0.0.0.0}, which is not a wildcard
+ *   <li>a host that is not the text of an IP address as brokers print it ({@code localhost}, {@code 10.0.0.*} and {@code ::1} are all
+ *       refused); or {@code 0.0.0.0}, which is not a wildcard
  *   <li>a doubled or misspelled principal type, and a certificate subject with spaces after its commas
  *   <li>{@code a, b} in place of a list; {@code write: false}; a wildcard anywhere but at the end of a resource name; a
  *       glob in {@code matching}, which is a regular expression
- *   <li>a wildcard or {@code default} in a quota, which takes {@code <default>}; {@code <default>} in {@code access},
- *       which takes {@code "*"}
+ *   <li>a wildcard or {@code default} as the name of a quota entity (write {@code <default>} instead); {@code <default>} in the
+ *       {@code access} section (write {@code "*"} instead)
  *   <li>an unrendered template or an invisible character in a name
  *   <li>a DENY of an operation that brokers never check on that resource
  * </ul>
  *
- * <p>{@code hosts: []}, {@code deny: []} and {@code cluster: false} are always refused. An export lists under
- * {@code verbatim} whatever the cluster holds.
+ * <p>{@code hosts: []}, {@code deny: []} and {@code cluster: false} are always refused. If a policy that was exported from a cluster
+ * contains values from the list above, the written file lists them under {@code verbatim}.
  */
 public final class ClusterPolicyFile {
     private ClusterPolicyFile() {}

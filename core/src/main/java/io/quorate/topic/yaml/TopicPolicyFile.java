@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads policies from a YAML file of the same model as {@link TopicPolicies}, and writes them:
+ * Reads and writes {@link TopicPolicies} as a YAML file:
  *
  * <pre>{@code
  * clusterId: 5L6g3nShT-eMCtK--X86sw        # optional
@@ -37,23 +37,25 @@ import java.util.List;
  *       segment.bytes: 100 MB
  * }</pre>
  *
- * <p>{@code topics} may also be a mapping: {@code orders: {partitions: 12}}. Its keys are the names, unless there is a {@code name} or
- * {@code matching} key in the entry. A file may have several documents, anchors and merge keys; keys that begin with {@code x-} can hold
- * anchors. A JSON Schema for editors is in the jar, {@code io/quorate/topic/yaml/topics.schema.json}.
+ * <p>{@code topics} may also be a mapping: {@code orders: {partitions: 12}}. The keys of the mapping are the topic names, unless there is a
+ * {@code name} or {@code matching} key in the entry. A file may have several documents, anchors and merge keys; keys that begin with
+ * {@code x-} can hold anchors. A JSON Schema for editors is in the jar, {@code io/quorate/topic/yaml/topics.schema.json}.
  *
  * <p>Existing declarations are read too: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics --create} commands in a
- * shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that needs a shell is reported as an error.
+ * shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that only a shell could evaluate is reported as an
+ * error.
  *
  * <p>The file may also declare access to the topics. This class validates those sections, and {@link ClusterPolicyFile} returns them.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *
- * <p>From a {@code KafkaTopic}, as a document or in a {@code List}, {@code spec.topicName} or else {@code metadata.name},
- * {@code partitions}, {@code replicas} and {@code config} are read. Other kinds are skipped, {@code KafkaUser} among them, and so are
- * Kafka's internal topics. Values are read as {@code kubectl} sends them: Helm's {@code 8.64e+07} is 86400000 unless it is in quotes.
- * Topics of two clusters in one file, one of these keys outside {@code spec}, and a resource that Strimzi does not apply
- * ({@code strimzi.io/managed: "false"}, {@code strimzi.io/pause-reconciliation: "true"}) are refused. In resources and scripts, an omitted
- * replication factor is left to the cluster, and a topic without a partition count is compared but not created.
+ * <p>A {@code KafkaTopic} may be a YAML document or an item of a Kubernetes {@code List}. This class reads its {@code partitions},
+ * {@code replicas} and {@code config}, and takes the topic name from {@code spec.topicName}, or else from {@code metadata.name}. It skips
+ * Kafka's internal topics, and resources of other kinds, including {@code KafkaUser}. Values are read as {@code kubectl} sends them: Helm's
+ * {@code 8.64e+07} is 86400000 unless it is in quotes. A file is refused if it has topics of two clusters, has one of the {@code spec} keys
+ * above outside {@code spec}, or has a resource that Strimzi does not apply ({@code strimzi.io/managed: "false"},
+ * {@code strimzi.io/pause-reconciliation: "true"}). In both Strimzi resources and scripts, a topic without a replication factor gets the
+ * cluster's default, and a topic without a partition count is compared but not created.
  *
  * <p>A shell script or Windows batch file is read as text, up to 2 MiB, including commands wrapped in {@code docker exec}, {@code sh -c} or
  * {@code ssh}. Files that it calls are not followed, and all its commands are assumed to target one cluster. Variables are allowed in the
@@ -65,16 +67,16 @@ import java.util.List;
  *       {@code xargs}
  *   <li>a {@code --create} that depends on an {@code if}, a {@code case} or a test, follows an {@code exit},
  *       {@code return} or {@code goto} that can skip it, or is in a function that is never called directly
- *   <li>a {@code --create} behind a program or function that is not known to run its arguments
- *   <li>{@code --replica-assignment}, {@code --alter}, {@code kafka-configs --alter} for a topic, or {@code --delete}
- *       after the topic's creation, also through a variable or a function
+ *   <li>a {@code --create} that is passed to a program or function that is not known to run its arguments
+ *   <li>{@code --replica-assignment}, {@code --alter}, {@code kafka-configs --alter} for a topic, or {@code --delete} after the topic's
+ *       creation, even if the command is run through a variable or a function
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *
- * <p>Wait and retry loops, an exit on an error or for {@code --help}, and a condition that asks whether the broker is
- * up or the topic exists are accepted. The conditions of loops, {@code break} and {@code continue} are not evaluated,
- * and a function that probes the broker counts as such a guard even if it also tests something else. So check the first
- * plan of a script for topics that it would have skipped.
+ * <p>A script may contain wait and retry loops, may exit on an error or for {@code --help}, and may test whether the broker is up or the
+ * topic exists. This class does not evaluate loop conditions, {@code break} or {@code continue}. It treats a function that probes the
+ * broker as a test of whether the broker is up, even if the function also tests something else. The policies can therefore include topics
+ * that the script would not create when it runs. Look for such topics when you review the first plan made from a script.
  *
  * <p>Render Helm templates first. Files of topicctl, Jikkou, kafka-gitops and Terraform are recognised but not read.
  * Each document of a policy file has its own {@code defaults}. The duration {@code 6M} is refused, because it could

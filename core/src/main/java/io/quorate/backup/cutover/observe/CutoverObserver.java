@@ -69,10 +69,9 @@ public final class CutoverObserver {
     }
 
     /**
-     * Returns a builder.
+     * {@return a builder}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the builder
      */
     public static Builder builder(Admin admin) {
         return new Builder(admin);
@@ -248,7 +247,7 @@ public final class CutoverObserver {
 
         /**
          * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
-         * are known to be hidden. If not set, the rules about topics are unknown on such a cluster.
+         * are known to be hidden. If not set, the rules about topics are reported as unverified on such a cluster.
          *
          * @return this builder
          */
