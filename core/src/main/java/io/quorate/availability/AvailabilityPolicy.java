@@ -12,7 +12,10 @@ import java.util.Set;
  * @param interruptibleTopics topics whose partitions may be offline, or refuse {@code acks=all}, while the nodes are down
  */
 public record AvailabilityPolicy(Level level, int isrMargin, QuorumRule quorumRule, Set<String> interruptibleTopics) {
-    /** Every partition keeps accepting {@code acks=all}, with no ISR margin, one voter more than a majority, and no exempt topics. */
+    /**
+     * The default policy: every partition must keep accepting {@code acks=all} writes, and the quorum must meet
+     * {@link QuorumRule#MAJORITY_AND_ONE_MORE}. The ISR margin is 0, and no topic is exempt.
+     */
     public static final AvailabilityPolicy DEFAULT =
             new AvailabilityPolicy(Level.ALL_PARTITIONS_STAY_HEALTHY, 0, QuorumRule.MAJORITY_AND_ONE_MORE, Set.of());
 
@@ -22,7 +25,10 @@ public record AvailabilityPolicy(Level level, int isrMargin, QuorumRule quorumRu
         READY_FOR_REQUESTS,
         /** In addition, partitions that accept {@code acks=all} writes continue to do so, and all partitions keep a leader. */
         HEALTHY_PARTITIONS_STAY_HEALTHY,
-        /** In addition, no partition with a replica on the nodes is already under min ISR, as its recovery would be delayed. */
+        /**
+         * In addition, no partition with a replica on the stopping nodes is already under min ISR, because the stop would delay its
+         * recovery.
+         */
         ALL_PARTITIONS_STAY_HEALTHY,
         /** In addition, every partition in the cluster has a full ISR. */
         FULLY_REPLICATED
@@ -30,9 +36,9 @@ public record AvailabilityPolicy(Level level, int isrMargin, QuorumRule quorumRu
 
     /** How many caught-up voters must remain when controllers stop. Brokers may stop only while a majority is caught up. */
     public enum QuorumRule {
-        /** One more than a majority, if the quorum is large enough; with three voters, a majority suffices. */
+        /** One voter more than a majority must remain, if the quorum is large enough; with three voters, a majority suffices. */
         MAJORITY_AND_ONE_MORE,
-        /** The majority. */
+        /** A majority of the voters must remain. */
         MAJORITY,
         /** No voter has to remain: the quorum may be lost. */
         MAY_BE_LOST,

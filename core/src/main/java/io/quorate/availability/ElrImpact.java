@@ -17,13 +17,15 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Internal, public only for another package of Quorate: whether changing {@code min.insync.replicas} now would clear eligible leader
- * replicas (ELR, KIP-966). With ELR enabled, the controller clears them on each such write. A partition that is waiting for one of them to
- * return then stays offline until an unclean election, which loses records. Quorate checks this before every such write.
+ * replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR whenever that config is written. A partition that is waiting for
+ * an eligible replica to return then stays offline until an unclean election, which loses records. Quorate checks this before every such
+ * write.
  *
- * <p>Kafka 4.3.1, {@code ConfigurationControlManager.createClearElrRecordsAsNeeded}: a write to a topic clears that topic, unless the topic
- * itself has the value already; a write to a broker or to the cluster-wide default clears every topic, even if it changes nothing and even
- * where topics have a value of their own. Where {@code eligible.leader.replicas.version} is lowered to 0, the next change of a partition
- * clears its ELR. A partition with its full ISR has no ELR, so it has none to lose.
+ * <p>The rules come from {@code ConfigurationControlManager.createClearElrRecordsAsNeeded} in Kafka 4.3.1. Writing the config on a topic
+ * clears the ELR of that topic, unless the same value is already set on the topic. Writing it on a broker or as the cluster-wide default
+ * clears the ELR of every topic. That happens even if the value does not change, and even for topics that override the value. Where
+ * {@code eligible.leader.replicas.version} is lowered to 0, the next change of a partition clears its ELR. A partition with its full ISR
+ * has no ELR, so it has none to lose.
  *
  * @param partitions the partitions that have no leader, or an ISR that is not full
  * @param gaps the state that could not be read; unobserved partitions may have an ELR
@@ -47,7 +49,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
      * Computes the impact of setting or removing {@code min.insync.replicas} on topics.
      *
      * @param state the observed cluster state; sections needed: topics, features
-     * @param topics their names; a topic that was not seen is a gap
+     * @param topics their names; a topic that was not observed is reported as a gap
      * @return the impact
      */
     public static ElrImpact ofTopics(ClusterState state, Set<String> topics) {
@@ -66,7 +68,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     }
 
     /**
-     * Computes the impact of setting or removing {@code min.insync.replicas} on a broker or on all of them, or of lowering
+     * Computes the impact of setting or removing {@code min.insync.replicas} on a broker or as the cluster-wide default, or of lowering
      * {@link #FEATURE}.
      *
      * @param state the observed cluster state, with all its topics; sections needed: topics, features
@@ -86,7 +88,8 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     /**
      * Returns the reason, if any, not to set or remove configs now. Call it immediately before writing them.
      *
-     * @param state the observed cluster state; sections needed: features, and the topic or, for a broker or all of them, all topics
+     * @param state the observed cluster state, which must include the features. For a topic config, it must include that topic. For a
+     *     broker config or the cluster-wide default, it must include all topics
      * @param resource the config resource
      * @param keys the config keys to be written
      * @return the reason and what to do, as a phrase; empty if there is none, as with every config but {@code

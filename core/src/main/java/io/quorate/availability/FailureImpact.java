@@ -20,8 +20,8 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param nodes the nodes that stop
  * @param offline the partitions that would have no leader
- * @param underMinIsr the partitions that would have a leader, but fewer in-sync replicas than {@code min.insync.replicas}; those already
- *     under min ISR are included if they have a replica on one of the nodes
+ * @param underMinIsr the partitions that would have a leader, but fewer in-sync replicas than {@code min.insync.replicas}. Partitions that
+ *     are already under min ISR are included if they have a replica on one of the nodes
  * @param quorum the impact on the metadata quorum
  * @param gaps the state that could not be read
  */

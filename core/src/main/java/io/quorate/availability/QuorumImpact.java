@@ -21,8 +21,8 @@ import java.util.Set;
  */
 public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int majority) {
     /**
-     * How far behind the leader a node may be and still count as caught up. {@code controller.quorum.fetch.timeout.ms} is 2 s by default;
-     * state read through {@code Admin} is itself up to a poll old, so less than 5 s would be noise.
+     * How far behind the leader a node may be and still count as caught up. {@code controller.quorum.fetch.timeout.ms} is 2 s by default.
+     * State read through {@code Admin} can itself be one poll old, so a tolerance below 5 s would cause false alarms.
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 
@@ -63,11 +63,7 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
         return new QuorumImpact(outcome, left, quorum.voters().size(), quorum.majority());
     }
 
-    /**
-     * Returns whether the quorum is known to keep a majority.
-     *
-     * @return {@code true} if it is untouched or kept
-     */
+    /** {@return whether the quorum is known to keep a majority, that is, the outcome is {@code UNTOUCHED} or {@code KEPT}} */
     public boolean isKept() {
         return outcome == Outcome.UNTOUCHED || outcome == Outcome.KEPT;
     }

@@ -18,29 +18,30 @@ import java.util.TreeSet;
 /**
  * Decides whether nodes can be stopped now. Operators, restart tools and every step of a rolling upgrade use this same check. A stop is
  * safe if every partition keeps a leader and its {@code min.insync.replicas}, more than a bare majority of controllers stays caught up, no
- * other node is down, no other tool has claimed a node, and all of this was actually observed. If a set of running nodes is safe to stop,
- * so is every subset. If the broker configs show that the cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is not checked.
+ * other node is down, no other tool holds a {@link io.quorate.cluster.Claim} on a node, and all of this was actually observed. If a set of
+ * running nodes is safe to stop, so is every subset. If the broker configs show that the cluster uses ZooKeeper, no quorum is required;
+ * ZooKeeper itself is not checked.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
  * System.out.println(verdict.isSafe() ? "Broker 2 may be stopped" : verdict.describe());
  * }</pre>
  *
- * <p>Partitions without a replica on the nodes are ignored, whatever their state. A partition that is already under min ISR
- * and has a replica there makes the stop unsafe, because it would delay recovery. Four cases need explanation:
+ * <p>Partitions without a replica on the nodes are ignored, whatever their state. A partition that is already under min ISR and has a
+ * replica on the nodes makes the stop unsafe, because the stop would delay its recovery. Four cases need explanation:
  *
  * <ul>
- *   <li><b>Another broker is fenced</b>, or has not followed the metadata log for 5 s: unsafe, even if it shares no partition
- *       with the nodes. A rolling restart usually applies the same change to each node, and the first node that does not come
- *       back is the only warning; with {@code min.insync.replicas=1}, the ISRs alone would allow the others to follow. Pass a
- *       broker that is down on purpose as {@code alreadyDown}, and unregister one that is permanently lost.
- *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but no other voter. Five voters are meant to
- *       tolerate two failures, and the restart would leave no margin. The voter either catches up within seconds or needs
- *       attention. With three voters, a majority is enough. {@link AvailabilityPolicy.QuorumRule#MAJORITY} allows the stop.
- *   <li><b>A topic disappears during the observation</b>: missing configs matter only if it has a replica on the nodes. If it
- *       was listed but could not be described, the stop is unsafe: a topic that was just deleted is indistinguishable from one
- *       that was just created, which may have its only replica there. Observe the cluster again.
- *   <li><b>The node is already down</b>: safe, if the other nodes are healthy, because it is in no ISR.
+ *   <li><b>Another broker is fenced</b>, or has not followed the metadata log for 5 s: the stop is unsafe, even if that broker shares no
+ *       partition with the nodes. A rolling restart usually applies the same change to each node, and the first node that does not come
+ *       back is the only sign that the change is bad. With {@code min.insync.replicas=1}, a check of the ISRs alone would let the restart
+ *       take down further nodes. Pass a broker that is down on purpose as {@code alreadyDown}, and unregister one that is permanently lost.
+ *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Five voters are meant to tolerate
+ *       two failures, and the restart would leave no margin. The lagging voter either catches up within seconds or needs attention. With
+ *       three voters, a majority is enough. {@link AvailabilityPolicy.QuorumRule#MAJORITY} allows the stop.
+ *   <li><b>A topic disappears during the observation</b>: missing configs matter only if the topic has a replica on the nodes. If the topic
+ *       was listed but could not be described, the stop is unsafe: a topic that was just deleted is indistinguishable from one that was
+ *       just created, and a new topic may have its only replica on the nodes. Observe the cluster again.
+ *   <li><b>The node is already down</b>: the stop is safe if the other nodes are healthy, because the node is in no ISR.
  * </ul>
  */
 public final class RestartSafety {
@@ -49,7 +50,8 @@ public final class RestartSafety {
     /**
      * Checks whether a set of nodes can be down at the same time, under {@link AvailabilityPolicy#DEFAULT}.
      *
-     * @param state the observed state; required sections: brokers, topics, topic configs, quorum, and with ZooKeeper broker configs
+     * @param state the observed state, which must include brokers, topics, topic configs and the quorum. For a ZooKeeper cluster, it must
+     *     include broker configs
      * @param nodes node ids of brokers and controllers
      * @return a safe verdict, or an unsafe one with all reasons
      * @throws IllegalArgumentException if {@code nodes} is empty

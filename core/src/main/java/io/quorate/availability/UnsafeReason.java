@@ -16,7 +16,7 @@ public sealed interface UnsafeReason extends Finding {
      * The human-readable parts of a reason.
      *
      * @param subject a partition such as {@code orders-7}, a node such as {@code node 3}, or the state that could not be read
-     * @param saw the consequence or the missing information, with values; it continues the sentence that the subject starts
+     * @param saw the consequence or the missing information, with the observed values. The subject followed by this text forms a sentence
      * @param remedy the remedy, as a sentence
      */
     record Explanation(String subject, String saw, String remedy) {}
@@ -36,7 +36,7 @@ public sealed interface UnsafeReason extends Finding {
         return describe();
     }
 
-    /** {@return a sentence that states the consequence or the missing information, with values} */
+    /** {@return a sentence that states the consequence or the missing information, with the observed values} */
     default String describe() {
         return explain().subject() + " " + explain().saw();
     }

@@ -6,11 +6,7 @@ import java.util.List;
 
 /** Whether nodes may be stopped now, and if not, why. */
 public sealed interface Verdict {
-    /**
-     * Returns whether the nodes can be stopped safely.
-     *
-     * @return {@code true} only if all relevant state was observed and every check passed
-     */
+    /** {@return whether the nodes can be stopped safely; {@code true} only if all relevant state was observed and every check passed} */
     boolean isSafe();
 
     /** {@return all reasons why stopping the nodes is unsafe; empty if it is safe} */
@@ -19,7 +15,8 @@ public sealed interface Verdict {
     /**
      * Returns the verdict as human-readable text.
      *
-     * @return a line, or a line for each reason with its remedy; if there are many reasons, one for each kind
+     * @return one line if the stop is safe; otherwise a line for each reason with its remedy. If there are many reasons, there is one line
+     *     for each kind of reason
      */
     String describe();
 

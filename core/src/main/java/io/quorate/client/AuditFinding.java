@@ -9,7 +9,8 @@ import io.quorate.result.Finding;
  *
  * @param rule the rule's id, as in docs/clients.md
  * @param severity the severity
- * @param key the config key, prefixed for the embedded clients of Streams; empty if the finding is not about a single key
+ * @param key the config key, with a prefix such as {@code producer.} if the client is embedded in Streams; empty if the finding is not
+ *     about a single key
  * @param seen the effective value, or the observed cluster state; secrets are hidden
  * @param reason the consequence
  * @param fix the remedy

@@ -29,11 +29,7 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
         return !errors().isEmpty();
     }
 
-    /**
-     * Returns the errors.
-     *
-     * @return the findings that are errors
-     */
+    /** {@return the findings that are errors} */
     public List<AuditFinding> errors() {
         return findings.stream()
                 .filter(finding -> finding.severity() == Severity.ERROR)
@@ -51,11 +47,7 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
         }
     }
 
-    /**
-     * Returns the report as human-readable text, with a line for each finding and each failure scenario.
-     *
-     * @return the text, which ends with a line break
-     */
+    /** {@return human-readable text with a line for each finding and each failure scenario; it ends with a line break} */
     public String describe() {
         StringBuilder text = new StringBuilder(role.lowerCase());
         if (goal != ClientGoal.UNSTATED) {

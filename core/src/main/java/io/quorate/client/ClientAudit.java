@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * host names and shows no secrets. It parses the configuration with the kafka-clients on the class path, which may log the
  * settings at INFO level, without passwords. Immutable and thread-safe.
  *
- * <p>For Streams, the embedded producer and consumer are audited as well, and the keys of their findings begin with
- * {@code producer.} and {@code consumer.}. With spring-kafka on the class path, a missing {@code group.id} or
- * {@code enable.auto.commit} is only a warning, because listeners set both.
+ * <p>For Streams, the embedded producer and consumer are audited as well, and the keys of their findings begin with {@code producer.} and
+ * {@code consumer.}. With spring-kafka on the class path, a missing {@code group.id} or {@code enable.auto.commit} is only a warning,
+ * because Spring's Kafka listeners set both.
  */
 public final class ClientAudit {
     private static final Comparator<AuditFinding> WORST_FIRST = Comparator.comparing(AuditFinding::severity)
@@ -253,8 +253,8 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets the config of the client's group. With {@code group.protocol=streams} it decides the number of standbys. If not set,
-         * the audit assumes Kafka's default, which is none.
+         * Sets the config of the client's group. With {@code group.protocol=streams} the group config determines the number of standby
+         * replicas. If not set, the audit assumes Kafka's default, which is no standby replicas.
          *
          * @param values what {@code Admin.describeConfigs} reports for the group
          * @return this builder
@@ -277,7 +277,7 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets how long a consumer takes to process one record. If not set, it is not checked.
+         * Sets how long a consumer takes to process one record. If not set, the processing time is not checked.
          *
          * @param time the time for one record
          * @return this builder
@@ -289,8 +289,8 @@ public final class ClientAudit {
         }
 
         /**
-         * Declares that the client runs with a different class path, for example because its file is audited by a separate
-         * tool. If not set, a class that cannot be loaded here is an error.
+         * Declares that the client runs with a different class path, for example because its file is audited by a separate tool. If not
+         * set, a class that cannot be loaded from the audit's own class path is an error.
          *
          * @return this builder
          */

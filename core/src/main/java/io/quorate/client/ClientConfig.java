@@ -19,8 +19,8 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a client, made by a preset and the caller's own settings, with a reason for each. Get one from {@link
- * ProducerPreset}, {@link ConsumerPreset}, {@link AdminPreset} or {@link StreamsPreset}.
+ * The settings of a client, each with its reason. They combine a preset with the caller's own settings. Get an instance from
+ * {@link ProducerPreset}, {@link ConsumerPreset}, {@link AdminPreset} or {@link StreamsPreset}.
  *
  * <p>A preset keeps to the documented limits of Azure Event Hubs (recognised by the bootstrap host) and of Amazon MSK with IAM
  * (recognised by the SASL mechanism or the callback handler).
@@ -28,14 +28,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. Secrets are never shown by {@link #explain()}, {@link #toString()} or the map's own {@code toString}.
  *
  * <p>For Event Hubs, {@code connections.max.idle.ms} and {@code metadata.max.age.ms} are 180000. Producers get
- * {@code request.timeout.ms=30000}, {@code max.request.size=1000000}, no compression, and a delivery timeout of 60 s in
- * place of a shorter one; consumers get {@code request.timeout.ms=60000}. For MSK with IAM, which limits new
- * connections per second, the reconnect backoff is 1 to 2 s. For MSK Serverless (a bootstrap host with
- * {@code kafka-serverless}), Streams does not set {@code topic.min.insync.replicas}. The caller's own settings still
- * win.
+ * {@code request.timeout.ms=30000}, {@code max.request.size=1000000}, no compression, and a delivery timeout of at least 60 s. Consumers
+ * get {@code request.timeout.ms=60000}. For MSK with IAM, which limits new connections per second, the reconnect backoff is 1 to 2 s. For
+ * MSK Serverless (a bootstrap host with {@code kafka-serverless}), Streams does not set {@code topic.min.insync.replicas}. The caller's own
+ * settings override these values.
  *
- * <p>Event Hubs is recognised by a bootstrap host in one of Azure's {@code servicebus} domains, and IAM by the
- * mechanism {@code AWS_MSK_IAM} or its callback handler.
+ * <p>Event Hubs is recognised by a bootstrap host in one of Azure's {@code servicebus} domains, and IAM is recognised by the mechanism
+ * {@code AWS_MSK_IAM} or its callback handler.
  */
 public final class ClientConfig {
     private final ClientRole role;
@@ -77,7 +76,7 @@ public final class ClientConfig {
         return goal;
     }
 
-    /** {@return the settings, each with its reason; the preset's in its order, then the caller's} */
+    /** {@return the settings, each with its reason; the preset's settings come first, in order, followed by the caller's settings} */
     public List<Setting> settings() {
         return settings;
     }
@@ -143,7 +142,7 @@ public final class ClientConfig {
     }
 
     /**
-     * Audits the settings against the preset's goal, and also the cluster state if one was passed to the builder.
+     * Audits the settings against the preset's goal. If a cluster state was passed to the builder, the cluster is audited too.
      *
      * @return the report; an unmodified preset has no errors
      */
@@ -192,7 +191,7 @@ public final class ClientConfig {
          * @param key Kafka's key
          * @param value its value
          * @return this builder
-         * @throws IllegalStateException if it was set to another value before
+         * @throws IllegalStateException if the key was set to another value before
          */
         public Builder with(String key, Object value) {
             Setting before = own.get(Objects.requireNonNull(key, "key"));
@@ -230,7 +229,7 @@ public final class ClientConfig {
 
         /**
          * Sets the cluster. A consumer then uses {@code group.protocol=consumer} if the brokers have finalized {@code group.version}, and
-         * the cluster is audited too. If not set, it uses {@code group.protocol=classic}, and only the client is audited.
+         * the cluster is audited too. If not set, a consumer uses {@code group.protocol=classic}, and only the client is audited.
          *
          * @param state the cluster as it was observed
          * @return this builder

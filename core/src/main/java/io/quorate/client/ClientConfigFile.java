@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The clients that are configured in a file, each with its effective settings. Reads
+ * The clients that are configured in a file, each with its effective settings. This class reads:
  * <ul>
  *   <li>files for Kafka's own clients and tools ({@code .properties});
- *   <li>those of Spring Boot ({@code application.yml}, {@code .properties}) and variables such as {@code
- *       SPRING_KAFKA_PRODUCER_ACKS} ({@code .env});
- *   <li>those of Quarkus ({@code kafka.*}, {@code mp.messaging.*});
- *   <li>workers and connectors of Kafka Connect ({@code .properties}, {@code .json}).
+ *   <li>Spring Boot files ({@code application.yml}, {@code .properties}) and variables such as {@code SPRING_KAFKA_PRODUCER_ACKS}
+ *       ({@code .env});
+ *   <li>Quarkus files ({@code kafka.*}, {@code mp.messaging.*});
+ *   <li>worker and connector configs of Kafka Connect ({@code .properties}, {@code .json}).
  * </ul>
  *
  * <pre>{@code
@@ -27,12 +27,12 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>Placeholders are filled in from the files and variables, or with their defaults, as in {@code ${ACKS:all}}. Others stay
- * unknown, and the audit says so. YAML needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency. Immutable.
+ * <p>Placeholders are filled in from the files and variables, or with their defaults, as in {@code ${ACKS:all}}. The audit reports any
+ * other placeholder as unknown. YAML needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency. Immutable.
  *
- * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}, and the profile {@code prod} unless you name
- * another. Kafka's keys under an application's own prefix, such as {@code kafka.properties.acks}, form a client too.
- * Files of brokers, MirrorMaker, Micronaut and Spring Cloud Stream are refused.
+ * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}. The Quarkus profile is {@code prod} unless you name another. Kafka
+ * config keys under an application's own prefix, such as {@code kafka.properties.acks}, are also read as the settings of a client. Files of
+ * brokers, MirrorMaker, Micronaut and Spring Cloud Stream are refused.
  */
 public final class ClientConfigFile {
     private static final AuditFinding MARK = new AuditFinding(
@@ -75,7 +75,7 @@ public final class ClientConfigFile {
      * @param profiles the active profiles, in order; if empty, those that the files activate
      * @return the clients
      * @throws UncheckedIOException if a file cannot be read
-     * @throws IllegalArgumentException if one has an unsupported format, or none holds client settings
+     * @throws IllegalArgumentException if a file has an unsupported format, or no file holds client settings
      */
     public static ClientConfigFile read(Path file, List<String> profiles) {
         return read(file, profiles, Map.of());
@@ -89,7 +89,7 @@ public final class ClientConfigFile {
      * @param variables the environment variables, such as {@code SPRING_KAFKA_BOOTSTRAP_SERVERS}
      * @return the clients
      * @throws UncheckedIOException if a file cannot be read
-     * @throws IllegalArgumentException if one has an unsupported format, or none holds client settings
+     * @throws IllegalArgumentException if a file has an unsupported format, or no file holds client settings
      */
     public static ClientConfigFile read(Path file, List<String> profiles, Map<String, String> variables) {
         List<String> active = profiles.isEmpty() ? SpringVariables.profiles(variables) : profiles;
@@ -143,26 +143,22 @@ public final class ClientConfigFile {
                 FileClients.of(ApplicationSettings.parse(content, SettingsFormat.PROPERTIES), false), List.of());
     }
 
-    /**
-     * Returns whether the file configures a Spring Boot application.
-     *
-     * @return whether there are keys that begin with {@code spring.kafka.}
-     */
+    /** {@return whether the file configures a Spring Boot application, that is, it has keys that begin with {@code spring.kafka.}} */
     public boolean isOfSpring() {
         return clients instanceof SpringClients;
     }
 
     /**
-     * Returns the client roles that the file configures: those for which an application has specific settings or, for a plain client file,
-     * the role that its keys imply.
+     * Returns the client roles that the file configures. For an application's file, these are the roles that have settings of their own.
+     * For a plain Kafka client file, the role is inferred from the keys.
      *
-     * @return the roles; empty if the keys fit any client, or several
+     * @return the roles; empty if the keys are common to all clients or point to several roles
      */
     public List<ClientRole> roles() {
         return clients.roles();
     }
 
-    /** {@return the clients that the file configures; empty if the keys fit any client, or several} */
+    /** {@return the clients that the file configures; empty if the keys are common to all clients or point to several roles} */
     public List<ConfiguredClient> clients() {
         return roles().stream().flatMap(role -> clients(role).stream()).toList();
     }

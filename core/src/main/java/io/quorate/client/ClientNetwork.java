@@ -9,8 +9,8 @@ package io.quorate.client;
 public enum ClientNetwork {
     /** Idle connections are not dropped, and broker addresses are stable. */
     DATA_CENTER,
-    /** Load balancers or gateways that drop connections that are idle for a few minutes. */
+    /** Load balancers or gateways drop connections that are idle for a few minutes. */
     CLOUD,
-    /** Brokers whose addresses change whenever they restart. */
+    /** The address of a broker changes whenever the broker restarts. */
     KUBERNETES
 }

@@ -52,7 +52,7 @@ public final class ClientSecurity {
      *
      * @param keyStore a private key with its certificates
      * @return the settings
-     * @throws IllegalArgumentException if there is no private key in it
+     * @throws IllegalArgumentException if the store has no private key
      */
     public static ClientSecurity mutualTls(TlsStore keyStore) {
         return tls().with(keyStore.keySettings());
@@ -93,9 +93,9 @@ public final class ClientSecurity {
 
     /**
      * Authenticates with a token from an identity provider, using the {@code client_credentials} grant. Since Kafka 4.0 the JVM must be
-     * started with {@code -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=} and this address. Kafka's client parses the response with
-     * Jackson, which it does not bundle: put {@code com.fasterxml.jackson.core:jackson-databind} on the class path. Clients before 4.1 need
-     * {@code org.bitbucket.b_c:jose4j} too.
+     * started with {@code -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=} followed by the URL of the token endpoint. Kafka's client
+     * parses the response with Jackson, which it does not bundle: put {@code com.fasterxml.jackson.core:jackson-databind} on the class
+     * path. Clients before 4.1 need {@code org.bitbucket.b_c:jose4j} too.
      *
      * @param tokenEndpoint the URL of the token endpoint
      * @param clientId the OAuth client id
@@ -191,7 +191,7 @@ public final class ClientSecurity {
      *
      * @param trustStore certificates
      * @return a copy with the trust store
-     * @throws IllegalArgumentException if there is only a private key in it, or TLS was turned off
+     * @throws IllegalArgumentException if the store has only a private key, or TLS was turned off
      */
     public ClientSecurity trusting(TlsStore trustStore) {
         if (!String.valueOf(settings.get("security.protocol")).endsWith("SSL")) {

@@ -76,11 +76,7 @@ public final class ConfiguredClient {
         return role;
     }
 
-    /**
-     * Returns the effective settings of the client, including those that its framework adds.
-     *
-     * @return the settings by Kafka config key, including secrets
-     */
+    /** {@return the client's effective settings by Kafka config key, including secrets and the settings that its framework adds} */
     public Map<String, Object> config() {
         return config;
     }

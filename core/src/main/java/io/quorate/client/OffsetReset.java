@@ -55,11 +55,7 @@ public final class OffsetReset {
         return new OffsetReset("by_duration:" + ago);
     }
 
-    /**
-     * Returns the value of {@code auto.offset.reset}.
-     *
-     * @return the value
-     */
+    /** {@return the value of {@code auto.offset.reset}} */
     @Override
     public String toString() {
         return value;

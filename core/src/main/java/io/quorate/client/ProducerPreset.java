@@ -2,10 +2,9 @@
 package io.quorate.client;
 
 /**
- * Producer settings for common goals. All presets set {@code acks=all} and enable idempotence explicitly, because other
- * settings can silently disable it otherwise. Durability also depends on the topics: three replicas, {@code
- * min.insync.replicas=2} and no unclean leader election. {@link ClientConfig#audit()} checks these if you pass the cluster
- * state to the builder.
+ * Producer settings for common goals. All presets set {@code acks=all} and enable idempotence explicitly, because other settings can
+ * silently disable idempotence otherwise. For durability, the topics also need three replicas, {@code min.insync.replicas=2} and no unclean
+ * leader election. {@link ClientConfig#audit()} checks these topic settings if you pass the cluster state to the builder.
  *
  * <pre>{@code
  * ClientConfig orders =
@@ -52,7 +51,7 @@ public final class ProducerPreset {
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics
-     * @param transactionalId stable across restarts and unique to each instance, so that the previous instance is fenced
+     * @param transactionalId an id that is stable across restarts and unique to each instance, so that the previous instance is fenced
      * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder exactlyOnce(String bootstrapServers, String clientId, String transactionalId) {
@@ -77,8 +76,8 @@ public final class ProducerPreset {
     }
 
     /**
-     * Returns settings that send immediately and fail fast, without reducing durability. {@code with("acks", "1")} does
-     * reduce it, and the audit reports that.
+     * Returns settings that send immediately and fail fast, without reducing durability. Overriding the preset with
+     * {@code with("acks", "1")} reduces durability, and the audit reports the override.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics

@@ -7,7 +7,7 @@ package io.quorate.client;
  * @param key Kafka's key
  * @param value its value; a secret is a {@code Password}, which masks its value
  * @param reason the rationale
- * @param source where the value comes from: a KIP, a vendor's guide, our measurement, the caller
+ * @param source where the value comes from: a KIP, a vendor's guide, a measurement by the Quorate project, or the caller
  */
 public record Setting(String key, Object value, String reason, String source) {
     /** {@return the value for display, or a placeholder if it is secret} */

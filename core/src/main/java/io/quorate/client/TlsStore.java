@@ -46,7 +46,7 @@ public final class TlsStore {
      * Returns a key store from a private key and its certificate chain, as PEM text.
      *
      * @param key the key in PEM (PKCS #8), not encrypted
-     * @param certificateChain its certificate and those that signed it, in PEM
+     * @param certificateChain the key's certificate and the certificates of its issuers, in PEM
      * @return the store
      */
     public static TlsStore pemKey(Password key, String certificateChain) {

@@ -13,11 +13,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tool's announcement that it is working on a cluster, on some nodes, or in a named role. It ends when its holder releases it or stops
- * renewing it. Immutable. {@code Quorate.claims()} takes and reads claims; the factory methods here are for tests.
+ * A tool's announcement that it is working on a cluster, on some nodes, or in a named role. A role is a name that only one tool may hold at
+ * a time. A claim ends when its holder releases it or stops renewing it. Immutable. {@code Quorate.claims()} takes and reads claims; the
+ * factory methods here are for tests.
  */
 public final class Claim {
-    /** The topic that stores claims. A cluster has opted in if it exists. */
+    /** The topic that stores claims. Claims are enabled on a cluster if this topic exists. */
     public static final String TOPIC = "__quorate_claims";
 
     private final String id;
@@ -39,7 +40,7 @@ public final class Claim {
 
     /**
      * {@return a claim on nodes}
-     * @param nodes their ids; none for the whole cluster
+     * @param nodes the node ids; an empty set claims the whole cluster
      * @param holder the holder of the claim
      * @param purpose the purpose of the claim
      * @param expires when it ends unless it is renewed
@@ -49,7 +50,7 @@ public final class Claim {
     }
 
     /**
-     * {@return the same claim for a role, instead of nodes}
+     * {@return a copy of this claim that covers a role instead of nodes}
      * @param name the name of the role
      */
     public Claim forRole(String name) {
@@ -64,22 +65,22 @@ public final class Claim {
         return new Claim(value, nodes, role, holder, purpose, expires);
     }
 
-    /** {@return the id, with which an operator can break it} */
+    /** {@return the id of the claim, which an operator can pass to {@code Claims.breakClaim} to end the claim} */
     public String id() {
         return id;
     }
 
-    /** {@return the ids of the nodes that it names; empty for the whole cluster, and for a role} */
+    /** {@return the ids of the claimed nodes; empty if the claim is on the whole cluster or on a role} */
     public Set<Integer> nodes() {
         return nodes;
     }
 
-    /** {@return the name of its role; such a claim covers no node} */
+    /** {@return the name of the claimed role, if any; a claim on a role covers no node} */
     public Optional<String> role() {
         return role;
     }
 
-    /** {@return who holds it} */
+    /** {@return the holder of the claim} */
     public String holder() {
         return holder;
     }
@@ -89,13 +90,13 @@ public final class Claim {
         return purpose;
     }
 
-    /** {@return when it ends, unless its holder renews it} */
+    /** {@return when the claim ends, unless its holder renews it} */
     public Instant expires() {
         return expires;
     }
 
     /**
-     * {@return whether it names the node, or is on the whole cluster}
+     * {@return whether this claim names the node, or is on the whole cluster}
      * @param nodeId the node
      */
     public boolean covers(int nodeId) {
@@ -103,7 +104,7 @@ public final class Claim {
     }
 
     /**
-     * {@return whether both are for the same role, or cover a common node}
+     * {@return whether both claims are for the same role, or cover a common node}
      * @param other another claim
      */
     public boolean overlaps(Claim other) {

@@ -106,7 +106,9 @@ public final class ClusterState {
         return features;
     }
 
-    /** {@return all topics, including internal ones, sorted by name, with the targets of {@link #reassignments()}} */
+    /**
+     * {@return all topics, including internal ones, sorted by name; partitions have their target replicas from {@link #reassignments()}}
+     */
     public Observed<Map<String, Topic>> topics() {
         return topics;
     }
@@ -134,8 +136,8 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the configs in the brokers' files that topics inherit, including those that a dynamic value overrides. They are not part of
-     * {@link #toJson()}.
+     * Returns the topic defaults that are set in the brokers' properties files, including those that a dynamic value overrides. They are
+     * not part of {@link #toJson()}.
      *
      * @return the configs by node id; they are read with {@link #brokerConfigs()}, whose gaps say why a broker is missing
      */
@@ -159,10 +161,11 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the live claims of tools, without those that the observer works under. There are none unless the cluster has opted in.
+     * Returns the {@linkplain Claim claims} that tools currently hold, except for the claims under which the observing tool itself works.
+     * There are no claims unless the topic {@link Claim#TOPIC} exists.
      *
-     * @return the section; unavailable if the cluster has opted in, and was observed with only an {@code Admin}, or if the
-     *     topics could not be read, so that the opt-in is unknown
+     * @return the claims. They are unavailable if that topic exists but the cluster was observed with only an {@code Admin}, which cannot
+     *     read records. They are also unavailable if the topics could not be read, because it is then unknown whether that topic exists
      */
     public Observed<List<Claim>> claims() {
         if (claims != null) {
@@ -189,7 +192,7 @@ public final class ClusterState {
                         "claims", gap.kind(), "it is not known whether the cluster uses them: " + gap.describe()));
     }
 
-    /** {@return whether the topic of claims was listed, or is known to be hidden} */
+    /** {@return whether the topic {@link Claim#TOPIC} was listed, or is known to exist but is hidden from the principal} */
     public boolean usesClaims() {
         return topic(Claim.TOPIC).isPresent()
                 || topicVisibility.hiddenTopics().contains(Claim.TOPIC)
@@ -315,7 +318,7 @@ public final class ClusterState {
         /**
          * Sets the brokers. If not set, the section is unavailable.
          *
-         * @param section the brokers; sorted by node id here
+         * @param section the brokers; the builder sorts them by node id
          * @return this builder
          */
         public Builder brokers(Observed<List<Broker>> section) {
@@ -349,7 +352,7 @@ public final class ClusterState {
         /**
          * Sets the topics. If not set, the section is unavailable.
          *
-         * @param section the topics by name; sorted here
+         * @param section the topics by name; the builder sorts them
          * @return this builder
          */
         public Builder topics(Observed<Map<String, Topic>> section) {
@@ -360,7 +363,7 @@ public final class ClusterState {
         /**
          * Sets the configs of topics. If not set, the section is unavailable.
          *
-         * @param section the configs by topic name; sorted here
+         * @param section the configs by topic name; the builder sorts them
          * @return this builder
          */
         public Builder topicConfigs(Observed<Map<String, ConfigSet>> section) {
@@ -371,7 +374,7 @@ public final class ClusterState {
         /**
          * Sets the configs of brokers. If not set, the section is unavailable.
          *
-         * @param section the configs by node id; sorted here
+         * @param section the configs by node id; the builder sorts them
          * @return this builder
          */
         public Builder brokerConfigs(Observed<Map<Integer, ConfigSet>> section) {
@@ -380,9 +383,9 @@ public final class ClusterState {
         }
 
         /**
-         * Sets the configs in the brokers' files that topics inherit. If not set, none are known.
+         * Sets the topic defaults that are set in the brokers' properties files. If not set, none are known.
          *
-         * @param configs the configs by node id; sorted here
+         * @param configs the configs by node id; the builder sorts them
          * @return this builder
          */
         public Builder staticLogDefaults(Map<Integer, ConfigSet> configs) {
@@ -415,7 +418,7 @@ public final class ClusterState {
         /**
          * Sets the log dirs. If not set, the section is unavailable.
          *
-         * @param section the log dirs by node id; sorted here
+         * @param section the log dirs by node id; the builder sorts them
          * @return this builder
          */
         public Builder logDirs(Observed<Map<Integer, List<LogDir>>> section) {
@@ -424,7 +427,7 @@ public final class ClusterState {
         }
 
         /**
-         * Sets whether the principal sees every topic. If not set, it does.
+         * Sets whether the principal sees every topic. If not set, every topic counts as visible.
          *
          * @param visibility the visibility
          * @return this builder

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The effective configs of a topic or of a broker. Sensitive values are never in it.
+ * The effective configs of a topic or of a broker. The set never contains sensitive values.
  *
- * @param values by key, spelled as Kafka spells it
+ * @param values the values by Kafka config key
  */
 public record ConfigSet(Map<String, ConfigValue> values) {
     /** Copies the values. */

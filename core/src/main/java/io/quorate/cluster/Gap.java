@@ -35,7 +35,10 @@ public record Gap(String subject, Kind kind, String cause) {
     private static final String TOPIC = "topic ";
     private static final String NEEDS_CLIENT = "needs kafka-clients ";
 
-    /** Creates a gap. If Kafka returned no error, the kind determines the cause of any exception thrown for the gap. */
+    /**
+     * Creates a gap. An exception that is later thrown for this gap has Kafka's error as its cause. If Kafka returned no error, the cause
+     * is an {@code AuthorizationException} for {@code DENIED} and a {@code TimeoutException} for {@code UNREACHABLE}.
+     */
     public Gap {
         if (kind == Kind.DENIED || kind == Kind.UNREACHABLE) {
             cause = Reasons.typed(cause, kind == Kind.DENIED ? AuthorizationException::new : TimeoutException::new);
@@ -76,8 +79,8 @@ public record Gap(String subject, Kind kind, String cause) {
     }
 
     /**
-     * Returns whether reading the data requires a newer kafka-clients. Data that the cluster does not support cannot exist, whereas data
-     * that only the client does not support may exist.
+     * Returns whether reading the data requires a newer kafka-clients. The difference matters: if the cluster lacks a feature, there is no
+     * data to miss. If only the client is too old, the cluster may hold data that was not read.
      *
      * @return {@code true} for gaps {@linkplain #ofOldClient of an old client}, even if they were read from a backup
      */

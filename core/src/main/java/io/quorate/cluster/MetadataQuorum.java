@@ -90,7 +90,7 @@ public record MetadataQuorum(
      * Returns human-readable descriptions of the voters that are not caught up.
      *
      * @param tolerance the maximum time that a voter may be behind the leader
-     * @return a clause for each voter that has not kept up; with the remedy, where waiting would not help
+     * @return a clause for each voter that has not kept up. The clause includes a remedy if waiting would not help
      */
     public List<String> notCaughtUp(Duration tolerance) {
         Map<Integer, ReplacedVoter> replaced =
@@ -153,8 +153,8 @@ public record MetadataQuorum(
      * @param replica a voter or observer
      * @param tolerance the maximum time behind the leader; {@code controller.quorum.fetch.timeout.ms} is 2 s by default, and state read
      *     through {@code Admin} needs at least 5 s
-     * @return {@code true} if it leads or is known to be at most {@code tolerance} behind; a voter whose disk was replaced never is,
-     *     however recently it was caught up
+     * @return {@code true} if the node is the leader or is known to be at most {@code tolerance} behind. Always {@code false} for a voter
+     *     whose disk was replaced, however recently it was caught up
      */
     public boolean isCaughtUp(QuorumReplica replica, Duration tolerance) {
         if (voters.contains(replica) && successor(replica).isPresent()) {

@@ -7,12 +7,14 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * The effective {@code min.insync.replicas} of a topic's partitions. A topic-level value applies on every broker. Without one, each leader
- * enforces the value of its own broker (Kafka 4.3.1, {@code Partition.effectiveMinIsr}), and brokers may differ unless eligible leader
- * replicas are enabled. If no broker configs were read, the value reported for the topic is used.
+ * The effective {@code min.insync.replicas} of a topic's partitions. A topic-level value applies on every broker. If the topic has no value
+ * of its own, each leader enforces its broker-level value (see {@code Partition.effectiveMinIsr} in the source of Kafka 4.3.1). That value
+ * may differ between brokers unless eligible leader replicas are enabled. If no broker configs were read, the value reported for the topic
+ * is used.
  *
- * <p>Since Kafka 3.7, in both metadata modes, a leader caps the value at the number of replicas. An older one rejects every write with
- * {@code acks=all} to a partition that has fewer. The release is inferred from the finalized features or the leader's configs.
+ * <p>Since Kafka 3.7, with KRaft and with ZooKeeper, a leader caps the value at the number of replicas. An older leader rejects every write
+ * with {@code acks=all} to a partition that has fewer replicas than {@code min.insync.replicas}. The release is inferred from the finalized
+ * features or the leader's configs.
  */
 public final class MinIsr {
     private static final String KEY = "min.insync.replicas";
@@ -39,11 +41,7 @@ public final class MinIsr {
         this.highest = own.length == 0 ? OptionalInt.empty() : OptionalInt.of(own[own.length - 1]);
     }
 
-    /**
-     * Returns the dynamic per-broker values, which override the cluster-wide default.
-     *
-     * @return the values by node id, in ascending order
-     */
+    /** {@return the dynamic per-broker values, which override the cluster-wide default, by node id in ascending order} */
     public Map<Integer, Integer> ownValues() {
         Map<Integer, Integer> own = new TreeMap<>();
         brokers.forEach((nodeId, configs) -> {
@@ -119,8 +117,8 @@ public final class MinIsr {
      * @param topic the topic
      * @param partition the index of the partition
      * @param configured its {@code min.insync.replicas}
-     * @return that value if the leader is known to be older than Kafka 3.7, and otherwise at most the number of replicas, which is only a
-     *     lower bound if there is an {@link #unknownCap}
+     * @return {@code configured} if the leader is known to be older than Kafka 3.7; otherwise the smaller of {@code configured} and the
+     *     number of replicas. If {@link #unknownCap} reports a gap, the result is only a lower bound
      */
     public int required(Topic topic, int partition, int configured) {
         int replicas = topic.replicationFactor(partition);
@@ -130,10 +128,11 @@ public final class MinIsr {
     }
 
     /**
-     * Returns whether writes to a topic depend on a broker's release that is not known.
+     * Checks for the case in which a leader's Kafka release decides whether a topic accepts writes, but that release is unknown.
      *
      * @param topic the topic
-     * @return a gap if a partition has fewer replicas than {@code min.insync.replicas}, and its leader may or may not cap that value
+     * @return a gap if a partition has fewer replicas than {@code min.insync.replicas}, and it is unknown whether the leader caps that
+     *     value at the number of replicas
      */
     public Optional<Gap> unknownCap(Topic topic) {
         int most = allCap ? 0 : highest(topic.name()).orElse(0);

@@ -8,8 +8,8 @@ import java.util.Map;
  * inferred from this information.
  *
  * @param nodeId the node
- * @param supportedFeatures the feature levels that it supports, by name; without {@code metadata.version} it keeps its metadata in
- *     ZooKeeper
+ * @param supportedFeatures the feature levels that it supports, by name. A node that does not list {@code metadata.version} keeps its
+ *     metadata in ZooKeeper
  * @param protocol its {@code inter.broker.protocol.version}; unavailable with gap kind {@code UNSUPPORTED} where the node has
  *     none
  * @param apis the supported API versions, by API key; requested only if the other components do not identify the release

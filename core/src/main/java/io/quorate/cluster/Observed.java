@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A section of cluster state that was read fully, partly or not at all, with the reasons. A failed read is never reported as empty.
+ * The result of reading one section of the cluster state, such as the topics. The section was read fully, partly or not at all, and a
+ * {@link Gap} explains each missing part. A failed read is never reported as empty.
  *
  * @param <T> the type of the value
  */
@@ -18,11 +19,7 @@ public sealed interface Observed<T> {
     /** {@return the parts that could not be read; empty if and only if the section is complete} */
     List<Gap> gaps();
 
-    /**
-     * Returns whether everything was read.
-     *
-     * @return {@code true} if there is no gap
-     */
+    /** {@return whether everything was read, so that there is no gap} */
     default boolean isComplete() {
         return gaps().isEmpty();
     }
@@ -38,11 +35,11 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Returns the value, or throws if it is incomplete. {@link Gap.Kind#UNSUPPORTED} gaps, such as fenced brokers before Kafka 4.0, are
-     * tolerated, because no retry or ACL would resolve them.
+     * Returns the value, or throws if it is incomplete. {@link Gap.Kind#UNSUPPORTED} gaps, such as the missing list of fenced brokers
+     * before Kafka 4.0, are tolerated, because no retry or ACL would resolve them.
      *
      * @return the value
-     * @throws ClusterReadException with the other gaps, or with any gap if nothing was read
+     * @throws ClusterReadException if there is a gap of another kind, or if nothing was read; the exception lists the gaps
      */
     default T orElseThrow() {
         List<Gap> missing = gaps().stream()

@@ -48,11 +48,7 @@ public final class Partition {
         return index;
     }
 
-    /**
-     * Returns the node id of the leader.
-     *
-     * @return the leader, or {@link #NO_LEADER}
-     */
+    /** {@return the node id of the leader, or {@link #NO_LEADER}} */
     public int leader() {
         return leader;
     }
@@ -87,7 +83,7 @@ public final class Partition {
     }
 
     /**
-     * Returns the eligible leader replicas (KIP-966): out of the ISR, yet certain to have every committed record.
+     * Returns the eligible leader replicas (KIP-966). They are outside the ISR, but are certain to have every committed record.
      *
      * @return node ids; empty if ELR is not enabled
      */
@@ -144,7 +140,7 @@ public final class Partition {
      * Returns whether producers with {@code acks=all} are refused by Kafka 3.7 or newer; see {@link MinIsr#required}.
      *
      * @param minInSyncReplicas the topic's {@code min.insync.replicas}
-     * @return {@code true} if the ISR is smaller than its effective value
+     * @return {@code true} if the ISR is smaller than {@link #effectiveMinIsr}
      */
     public boolean isUnderMinIsr(int minInSyncReplicas) {
         return isr.size() < effectiveMinIsr(minInSyncReplicas);

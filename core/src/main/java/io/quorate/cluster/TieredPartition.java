@@ -34,7 +34,8 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
      * records of equal size.
      *
      * @param bytes the bytes not yet uploaded, including the active segment
-     * @param overdueBytes the part of it that is past local retention, by size or by time; time counts only if uploads are behind
+     * @param overdueBytes the bytes of the backlog that exceed local retention by size or by time. Retention by time is considered only if
+     *     {@link TieredPartition#isBehind()} is true
      * @param segmentBytes {@code segment.bytes} of the topic
      */
     public record Backlog(long bytes, long overdueBytes, long segmentBytes) {}

@@ -100,11 +100,7 @@ public final class Topic {
         return id;
     }
 
-    /**
-     * Returns whether the topic belongs to Kafka itself, like {@code __consumer_offsets}.
-     *
-     * @return {@code true} if it is internal
-     */
+    /** {@return whether the topic belongs to Kafka itself, like {@code __consumer_offsets}} */
     public boolean isInternal() {
         return internal;
     }
@@ -160,7 +156,8 @@ public final class Topic {
      * Returns the replicas that a partition has when its ongoing reassignment completes.
      *
      * @param index the partition, from 0
-     * @return node ids, the preferred leader first; the replica list unless the partition {@linkplain #isReassigning is being reassigned}
+     * @return node ids, the preferred leader first. This is the current replica list unless the partition
+     *     {@linkplain #isReassigning is being reassigned}
      * @throws IndexOutOfBoundsException if there is no such partition
      */
     public List<Integer> targetReplicas(int index) {
@@ -169,10 +166,11 @@ public final class Topic {
     }
 
     /**
-     * Returns whether {@link ClusterState#reassignments()} of the state that holds this topic lists a partition.
+     * Returns whether a partition is being reassigned, according to {@link ClusterState#reassignments()} of the state that contains this
+     * topic.
      *
      * @param index the partition, from 0
-     * @return {@code false} also if that section was not read
+     * @return {@code true} if a reassignment is listed; {@code false} if none is listed or the reassignments were not read
      * @throws IndexOutOfBoundsException if there is no such partition
      */
     public boolean isReassigning(int index) {
@@ -201,7 +199,7 @@ public final class Topic {
      * Returns the broker that hosts one replica of a partition, without allocating.
      *
      * @param index the partition, from 0
-     * @param position the replica, from 0, which is the preferred leader
+     * @param position the position in the replica list; position 0 is the preferred leader
      * @return the node id
      * @throws IndexOutOfBoundsException if there is no such partition or replica
      */
@@ -247,7 +245,7 @@ public final class Topic {
      * Returns whether every partition has the same leader and the same ISR as before, without allocating.
      *
      * @param before an earlier observation of the topic
-     * @return {@code true} if leaders, and ISRs in the same order, are equal
+     * @return {@code true} if the leaders are equal and each ISR lists the same nodes in the same order
      */
     public boolean leadsLike(Topic before) {
         return Arrays.equals(leaders, before.leaders) && isr.equals(before.isr);
@@ -271,7 +269,7 @@ public final class Topic {
     /**
      * Returns the projected state of the topic after the given nodes stop: they leave every ISR, and another ISR member takes over each
      * partition that they led. A partition that loses its last in-sync replica has no leader and keeps its ISR. This matches Kafka without
-     * ELR; with ELR, that replica moves to the ELR, which is not projected.
+     * ELR. With ELR, Kafka moves the last in-sync replica to the ELR, but this method does not model that move.
      *
      * @param nodeIds the nodes that stop
      * @return the projected topic
@@ -363,7 +361,7 @@ public final class Topic {
         /**
          * Adds the next partition.
          *
-         * @param partition its index is the number of partitions added before
+         * @param partition the partition, whose index must equal the number of partitions added before
          * @return this builder
          * @throws IllegalArgumentException if the index is out of sequence
          */

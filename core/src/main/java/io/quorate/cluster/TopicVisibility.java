@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * Whether a topic listing is complete. Kafka omits the topics that the principal may not describe, without an error, so a decision about
- * a whole broker or cluster must check this first. Immutable.
+ * Whether a topic listing is complete. Kafka omits the topics that the principal may not describe, without an error, so check the
+ * visibility before you decide anything about a whole broker or cluster. Immutable.
  *
- * <p>If topics are hidden, or the listing cannot be verified, health is {@code UNKNOWN} and its totals of unhealthy
- * partitions are {@code NaN}. An unverified listing is only an {@code INFO} finding if the service does not support the
- * check, or the health policy ignores log dirs.
+ * <p>If topics are hidden, or the listing cannot be verified, the health status is {@code UNKNOWN} and the metrics report the totals of
+ * unhealthy partitions as {@code NaN}. In two cases, an unverified listing causes just an {@code INFO} finding instead: the Kafka service
+ * does not support the check, or the health policy ignores log dirs, on which the check relies.
  */
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";
@@ -28,7 +28,7 @@ public final class TopicVisibility {
         COMPLETE,
         /** Some topics are hidden from the principal. */
         PARTIAL,
-        /** Completeness could not be checked, or was not. */
+        /** Completeness could not be checked, or the check was skipped. */
         UNKNOWN,
         /** Completeness could not be checked, and the caller has acknowledged that. */
         ASSUMED_COMPLETE
@@ -97,7 +97,10 @@ public final class TopicVisibility {
                 !singledOut);
     }
 
-    /** {@return {@code ASSUMED_COMPLETE} if this is {@code UNKNOWN}, unless an ACL is known to hide a particular name; otherwise this} */
+    /**
+     * {@return the visibility under the assumption that the principal sees every topic} {@code UNKNOWN} becomes {@code ASSUMED_COMPLETE},
+     * unless an ACL is known to hide a particular topic name. Any other status stays the same.
+     */
     public TopicVisibility acknowledged() {
         return acknowledgeable ? new TopicVisibility(Status.ASSUMED_COMPLETE, Set.of(), Optional.empty(), false) : this;
     }
@@ -118,7 +121,7 @@ public final class TopicVisibility {
     }
 
     /**
-     * Returns the gap that known hidden topics leave in a selection.
+     * Returns a gap that names the selected topics that are known to be hidden.
      *
      * @param selected which topics matter, by name
      * @return the gap; empty if none of them is known to be hidden

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 /**
  * Generates a Compose file with one {@code apache/kafka} service per node, and a properties file for each node. Each service formats its
- * storage if it is new, then execs the broker. The image's entry point is bypassed, because it formats only for static quorums and discards
- * its whole configuration if any {@code KAFKA_*} variable is set.
+ * storage if it is new, then execs the broker. The image's entry point is bypassed, because it formats storage only for static quorums and
+ * discards the image's whole configuration if any {@code KAFKA_*} variable is set.
  *
  * <p>All nodes run on one machine, so this tests configurations, not availability. The ports of listeners outside the network
  * {@link Listener#INTERNAL} are published on the loopback address of that machine.
@@ -37,16 +37,16 @@ public final class ComposeFile {
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
      * @return the files
-     * @throws IllegalArgumentException if the topology uses ZooKeeper, or if a running node's settings or address show that no generated
-     *     Compose file started it
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, or if a running node's settings or address show that the node was
+     *     not started from a generated Compose file
      */
     public static List<RenderedFile> of(ClusterTopology topology) {
         return of(topology, Images.OFFICIAL);
     }
 
     /**
-     * Renders the files with another image. It must hold the topology's release in {@code /opt/kafka}, and have the user {@code appuser},
-     * as a mirror of {@code apache/kafka} does.
+     * Renders the files with another image. The image must contain the topology's Kafka release in {@code /opt/kafka}, and have the user
+     * {@code appuser}, as a mirror of {@code apache/kafka} does.
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
      * @param image such as {@code registry.example.com/apache/kafka}; without a tag or a digest, the tag is the topology's release

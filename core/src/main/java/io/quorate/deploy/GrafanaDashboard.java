@@ -25,8 +25,8 @@ public final class GrafanaDashboard {
     private GrafanaDashboard() {}
 
     /**
-     * Renders a dashboard for a Prometheus that scrapes a single cluster; {@code io/quorate/health/quorate-dashboard.json} on the class
-     * path is this file.
+     * Renders a dashboard for a Prometheus that scrapes a single cluster. The same file is on the class path as
+     * {@code io/quorate/health/quorate-dashboard.json}.
      *
      * @return the file
      */

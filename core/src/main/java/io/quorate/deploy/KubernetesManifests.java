@@ -14,17 +14,17 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Kubernetes manifests of a topology: for each role and rack a StatefulSet with the properties of its pods, a headless service
- * for the nodes, one for clients, disruption budgets and network policies.
+ * Generates the Kubernetes manifests of a topology. Each combination of role and rack gets a StatefulSet and the properties of its pods.
+ * The manifests also contain a headless Service for the nodes, a Service for clients, disruption budgets and network policies.
  *
- * <p>Node ids are literal: each pod has its own properties file, named after the pod. Pods are replaced only when they are deleted
- * ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
+ * <p>Node ids are written into the files, not computed at startup: each pod has its own properties file, named after the pod. Pods are
+ * replaced only when they are deleted ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
  *
- * <p>After {@link ClusterTopology#changeFrom}, each added node has a StatefulSet of its own. Apply the file of an existing
- * StatefulSet only when the nodes that it retires are empty, because Kubernetes then stops their pods.
+ * <p>After {@link ClusterTopology#changeFrom}, each added node has a StatefulSet of its own. If the change retires nodes of an existing
+ * StatefulSet, move all replicas off those nodes before you apply its file. Applying the file makes Kubernetes stop their pods.
  *
- * <p>The pods meet the Pod Security Standard "restricted", and a ResourceQuota on CPU requests and on memory. A quota on
- * {@code limits.cpu} needs {@link Builder#milliCpuLimit(int)}.
+ * <p>The pods meet the Pod Security Standard "restricted". They also declare the resources that are required by a ResourceQuota on CPU
+ * requests and on memory. A quota on {@code limits.cpu} needs {@link Builder#milliCpuLimit(int)}.
  */
 public final class KubernetesManifests {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?");
@@ -63,17 +63,13 @@ public final class KubernetesManifests {
         return new Builder(topology);
     }
 
-    /**
-     * Returns the topology as deployed, in which the internal host of each node is the DNS name of its pod.
-     *
-     * @return the topology whose properties are rendered
-     */
+    /** {@return the topology as it is rendered and deployed, in which the internal host of each node is the DNS name of its pod} */
     public ClusterTopology topology() {
         return topology;
     }
 
     /**
-     * Renders the files, each of one or more documents.
+     * Renders the files. Each file contains one or more YAML documents.
      *
      * @return {@code services.yaml}, {@code policies.yaml} and one file for each StatefulSet
      */
@@ -90,11 +86,7 @@ public final class KubernetesManifests {
         return files;
     }
 
-    /**
-     * Returns the mapping of nodes to pods.
-     *
-     * @return the node ids of each StatefulSet, by its name and in the order of pods
-     */
+    /** {@return a map from the name of each StatefulSet to its node ids, in the order of the pod ordinals} */
     public Map<String, List<Integer>> statefulSets() {
         Map<String, List<Integer>> ids = new TreeMap<>();
         sets.forEach(set -> ids.put(
@@ -129,8 +121,9 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Sets the image of both containers. If not set, {@code apache/kafka}. It must hold the topology's release in {@code /opt/kafka},
-         * and run as user 1000, as a mirror of {@code apache/kafka} does.
+         * Sets the image of the Kafka container and of the init container that formats the storage. If not set, {@code apache/kafka}. The
+         * image must contain the topology's Kafka release in {@code /opt/kafka}, and run as user 1000, as a mirror of {@code apache/kafka}
+         * does.
          *
          * @param reference such as {@code registry.example.com/apache/kafka}; without a tag or a digest, the tag is the topology's release
          * @return this builder
@@ -230,7 +223,7 @@ public final class KubernetesManifests {
          * Builds the manifests.
          *
          * @return the manifests
-         * @throws IllegalArgumentException if the CPU limit is below the request, a running node would get another pod, or a change
+         * @throws IllegalArgumentException if the CPU limit is below the request, a running node would move to a different pod, or a change
          *     retires a pod from the middle of a StatefulSet
          */
         public KubernetesManifests build() {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /**
  * The {@code mm2.properties} of a dedicated MirrorMaker 2 (KIP-382) that copies one cluster into another for a migration: topics, their
  * configs, and the committed offsets of consumer groups. It contains no secrets: passwords are references that a config provider resolves
- * where MirrorMaker runs. The same settings give the same bytes.
+ * where MirrorMaker runs. The same settings always produce an identical file.
  *
  * <p>The settings are intended for a migration, not for permanent replication: nothing is written to the source unless requested, topics
  * keep their names, and offsets are translated often. Tested on MirrorMaker 4.3.1.
@@ -32,9 +32,9 @@ public final class MirrorMakerProperties {
 
     /** How replicated topics are named on the target. */
     public enum Naming {
-        /** As on the source: clients only change their bootstrap servers. */
+        /** Topics keep their source names, so clients only change their bootstrap servers. */
         SAME,
-        /** Prefixed with the source alias and a dot, which is MirrorMaker's default. */
+        /** Topic names are prefixed with the source alias and a dot, which is MirrorMaker's default. */
         PREFIXED
     }
 
@@ -48,9 +48,9 @@ public final class MirrorMakerProperties {
 
     /** The location of the offset-syncs topic, which maps source offsets to target offsets. */
     public enum OffsetSyncs {
-        /** The source: MirrorMaker must be allowed to create a topic there. */
+        /** The topic is on the source cluster, so MirrorMaker must be allowed to create a topic there. */
         ON_SOURCE,
-        /** The target: the source is only read. */
+        /** The topic is on the target cluster, so the source is only read. */
         ON_TARGET
     }
 
@@ -60,7 +60,7 @@ public final class MirrorMakerProperties {
      * @param sourceServers the {@code bootstrap.servers} of the source cluster
      * @param targetServers the {@code bootstrap.servers} of the target cluster
      * @return the builder
-     * @throws IllegalArgumentException if one is blank or both are the same
+     * @throws IllegalArgumentException if either argument is blank or both are the same
      */
     public static Builder builder(String sourceServers, String targetServers) {
         return new Builder(sourceServers, targetServers);
@@ -71,11 +71,7 @@ public final class MirrorMakerProperties {
         return new TreeMap<>(properties);
     }
 
-    /**
-     * Returns the file, ordered for readability and with a comment where a value is not obvious.
-     *
-     * @return the text of {@code mm2.properties}
-     */
+    /** {@return the text of {@code mm2.properties}, ordered for readability and with a comment where a value is not obvious} */
     public String file() {
         return file;
     }
@@ -117,8 +113,8 @@ public final class MirrorMakerProperties {
         /**
          * Sets the cluster aliases. If not set, {@code source} and {@code target}.
          *
-         * @param sourceAlias letters, digits, {@code _} and {@code -}
-         * @param targetAlias another such name
+         * @param sourceAlias the alias of the source, made of letters, digits, {@code _} and {@code -}
+         * @param targetAlias a different alias for the target, with the same allowed characters
          * @return this builder
          * @throws IllegalArgumentException if they are the same or have other characters in them
          */
@@ -136,7 +132,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets which topics are copied. If not set, all but those of Kafka and MirrorMaker themselves.
+         * Sets which topics are copied. If not set, all topics are copied except the internal topics of Kafka and MirrorMaker.
          *
          * @param patterns names or regular expressions; at least one
          * @return this builder
@@ -148,8 +144,8 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets the consumer groups whose offsets are translated. If not set, all but {@code console-consumer-.*}, {@code connect-.*} and
-         * {@code __.*}.
+         * Sets the consumer groups whose offsets are translated. If not set, all groups are included except {@code console-consumer-.*},
+         * {@code connect-.*} and {@code __.*}.
          *
          * @param patterns ids or regular expressions; at least one
          * @return this builder
@@ -233,8 +229,8 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets the broker counts, which limit the replication factor of topics that MirrorMaker creates: three, or the broker count if
-         * lower. The default is one broker in the source and three in the target.
+         * Sets the broker counts of both clusters. Topics that MirrorMaker creates get a replication factor of three, or the broker count
+         * if that is lower. The default is one broker in the source and three in the target.
          *
          * @param inSource at least 1
          * @param inTarget at least 1
@@ -308,10 +304,10 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets any other property of the file, as it is written there. If not set, there are no others.
+         * Sets any other property of {@code mm2.properties}, under the exact key that the file uses. If not set, there are no others.
          *
          * @param key the key
-         * @param value the value; a secret only as a reference
+         * @param value the value; a secret must be a config provider reference
          * @return this builder
          * @throws IllegalArgumentException if a secret is not a config provider reference
          */

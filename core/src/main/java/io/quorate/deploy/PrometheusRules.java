@@ -15,8 +15,7 @@ public final class PrometheusRules {
     private PrometheusRules() {}
 
     /**
-     * Renders rules for whatever clusters are scraped; {@code io/quorate/health/quorate-alerts.yml} on the class path is this
-     * file.
+     * Renders rules for whatever clusters are scraped. The same file is on the class path as {@code io/quorate/health/quorate-alerts.yml}.
      *
      * @return the file
      */

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The arguments of {@code kafka-storage} that format the storage of a node. Safe to run at each start: formatted storage is left unchanged,
- * and storage of another cluster is refused.
+ * The arguments of {@code kafka-storage} that format the storage of a node. The command is safe to run at each start: formatted storage is
+ * left unchanged, and storage of another cluster is refused.
  *
  * <p>For a {@linkplain ClusterTopology#isForNewCluster() new cluster} with a dynamic quorum, the arguments name the initial voters, whose
- * directory ids are derived from the cluster id and the node id. After {@link ClusterTopology#changeFrom} they name none, so that no node
- * with empty storage can bootstrap a second quorum.
+ * directory ids are derived from the cluster id and the node id. For a topology that results from {@link ClusterTopology#changeFrom}, the
+ * arguments name no voters, so that no node with empty storage can bootstrap a second quorum.
  *
  * @param arguments the tool's arguments, excluding the SCRAM credentials
  * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Its password must also be passed to the tool,

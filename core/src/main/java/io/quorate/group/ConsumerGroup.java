@@ -23,8 +23,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param groupId the group id
  * @param type classic or consumer (KIP-848); unknown if the brokers do not report it (before Kafka 3.8)
  * @param phase the group state
- * @param members the number of members; empty if it could not be described
- * @param partitions the partitions that it has commits for or that are assigned to its members, sorted
+ * @param members the number of members; empty if the group could not be described
+ * @param partitions the partitions that have a committed offset of the group, or that are assigned to its members, sorted
  * @param assignedTopics the topics currently assigned to its members; empty if the group could not be described
  */
 public record ConsumerGroup(
@@ -47,7 +47,7 @@ public record ConsumerGroup(
      * @param type classic or consumer
      * @param phase the group state
      * @param members the number of members
-     * @param partitions the partitions that it has commits for or that are assigned to its members
+     * @param partitions the partitions that have a committed offset of the group, or that are assigned to its members
      */
     public ConsumerGroup(
             String groupId,
@@ -65,9 +65,9 @@ public record ConsumerGroup(
      * @param type classic or consumer
      * @param state the group state
      * @param members the number of members
-     * @param partitions the partitions that it has commits for or that are assigned to its members
+     * @param partitions the partitions that have a committed offset of the group, or that are assigned to its members
      * @param assignedTopics the topics currently assigned to its members
-     * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
+     * @deprecated use the constructor with a {@link GroupPhase}, which works with every version of kafka-clients
      */
     @Deprecated
     public ConsumerGroup(
@@ -87,8 +87,8 @@ public record ConsumerGroup(
      * @param type classic or consumer
      * @param state the group state
      * @param members the number of members
-     * @param partitions the partitions that it has commits for or that are assigned to its members
-     * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
+     * @param partitions the partitions that have a committed offset of the group, or that are assigned to its members
+     * @deprecated use the constructor with a {@link GroupPhase}, which works with every version of kafka-clients
      */
     @Deprecated
     public ConsumerGroup(
@@ -136,7 +136,8 @@ public record ConsumerGroup(
     }
 
     /**
-     * Returns groups with their lag as a JSON section with {@code complete}, {@code gaps} and, by group id, {@code value}.
+     * Returns groups with their lag as a JSON object with the keys {@code complete}, {@code gaps} and {@code value}. The {@code value}
+     * holds the groups by id.
      *
      * @param groups the result of {@link ConsumerGroups#observe()}
      * @return the JSON
@@ -145,20 +146,12 @@ public record ConsumerGroup(
         return GroupJson.all(groups, GroupJson::group);
     }
 
-    /**
-     * Returns the total lag of the group.
-     *
-     * @return the sum over all partitions; empty if its commits could not be read
-     */
+    /** {@return the total lag of the group over all partitions; empty if its committed offsets could not be read} */
     public Optional<LagSum> lag() {
         return partitions.value().map(all -> LagSum.of(all.values()));
     }
 
-    /**
-     * Returns the lag of the group per topic.
-     *
-     * @return the sums by topic, in alphabetical order; empty if its commits could not be read
-     */
+    /** {@return the lag of the group by topic, in alphabetical order; empty if its committed offsets could not be read} */
     public Map<String, LagSum> lagByTopic() {
         Map<String, List<GroupPartition>> byTopic = new TreeMap<>();
         partitions.orElse(Map.of()).forEach((partition, one) -> byTopic.computeIfAbsent(

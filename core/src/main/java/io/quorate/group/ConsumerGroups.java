@@ -22,9 +22,9 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Reads the consumer groups of a cluster, their committed offsets and their lag, as values. It changes nothing in the
- * cluster; {@link GroupChanges} does. {@link #list} and {@link #observeMembers} cover groups of every type. {@link #observe}
- * reads offsets and lag; it includes share and Streams groups only with {@link Builder#everyType}, and never the groups of
+ * Reads the consumer groups of a cluster, their committed offsets and their lag. It changes nothing in the cluster; use
+ * {@link GroupChanges} to make changes. {@link #list} and {@link #observeMembers} cover groups of every type. {@link #observe} reads
+ * offsets and lag. It includes share and Streams groups only if {@link Builder#everyType} is set, and it never includes the groups of
  * Connect workers.
  *
  * <pre>{@code
@@ -35,18 +35,19 @@ import org.apache.kafka.clients.admin.Admin;
  *
  * <ol>
  *   <li>Committed offsets are read before log end offsets; otherwise a busy group would appear to be ahead of its log.
- *   <li>A request has at most 200 groups or 1000 partitions, and its own timeout.
- *   <li>A failed request leaves a gap, never an empty group or a lag of 0. A partition without a committed offset, in a topic
- *       that the group reads, is {@link PartitionLag.NoCommit}, because the group's starting point there is unknown.
- *   <li>Kafka leaves out groups, and commits in topics, that the principal may not describe. If that is possible, the result has a
- *       {@code DENIED} gap.
+ *   <li>Each request covers at most 200 groups or 1000 partitions, and has its own timeout.
+ *   <li>A failed request is reported as a {@link io.quorate.cluster.Gap}, never as an empty group or a lag of 0. If a group reads a topic
+ *       but has no committed offset for one of its partitions, the lag of that partition is {@link PartitionLag.NoCommit}, because the
+ *       group's starting offset is unknown.
+ *   <li>Kafka omits the groups that the principal may not describe. It also omits committed offsets in topics that the principal may not
+ *       describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap.
  * </ol>
  *
  * <p>Needs Kafka 2.4. Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>A DENY ACL for single names beside an ACL that allows all is not detected. With ZooKeeper before Kafka 3.8, or
- * KRaft before 3.3, offsets are fetched one group at a time, at two round trips each. In a table, the log end is read
- * just after the lag, so on a busy topic it can exceed commit plus lag.
+ * <p>If one ACL allows all names and a DENY ACL hides individual groups or topics, the omission is not detected. With ZooKeeper before
+ * Kafka 3.8, or KRaft before 3.3, offsets are fetched one group at a time, and each group takes two round trips. {@link #describeTable}
+ * reads the log end offset just after the lag, so on a busy topic the log end offset can exceed the committed offset plus the lag.
  */
 public final class ConsumerGroups {
     private final AdminCalls calls;
@@ -111,7 +112,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Like {@link #observe()}, but takes partitions and their leaders from a state instead of describing those topics again.
+     * Like {@link #observe()}, but takes partitions and their leaders from the given cluster state instead of describing those topics
+     * again.
      *
      * @param cluster a state that was observed just now
      * @return the groups by id
@@ -121,7 +123,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads one group of any type, regardless of {@link Builder#groups}. Lists the groups only if it is not found by its id.
+     * Reads one group of any type, regardless of {@link Builder#groups}. The cluster's groups are listed only if the lookup by id does not
+     * find the group.
      *
      * @param groupId the group id
      * @return the group; unavailable with a {@code VANISHED} gap if it does not exist
@@ -135,8 +138,9 @@ public final class ConsumerGroups {
      * Reads one group of any type, and returns it as a human-readable table.
      *
      * @param groupId the group id
-     * @return its state; a row for each partition with commit, log end, lag and owner; and what could not be read. A group
-     *     that does not exist is reported in the text too; {@link #describeTableOrThrow} fails instead
+     * @return text with the group's state, a row for each partition, and any failed reads. A row shows the committed offset, the log end
+     *     offset, the lag and the assigned member. A group that does not exist is reported in the text too; {@link #describeTableOrThrow}
+     *     fails instead
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public String describeTable(String groupId) {
@@ -148,7 +152,7 @@ public final class ConsumerGroups {
      *
      * @param groupId the group id
      * @return the table, followed by the details that could not be read, such as the log end of an offline partition
-     * @throws io.quorate.error.ClusterReadException if the group does not exist, or it or its committed offsets could not be read
+     * @throws io.quorate.error.ClusterReadException if the group does not exist, or if the group or its committed offsets could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public String describeTableOrThrow(String groupId) {
@@ -235,8 +239,8 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets which groups read with {@code isolation.level=read_committed}, which the brokers do not know. Their lag is measured to the
-         * last stable offset, where the oldest open transaction begins. The default is none.
+         * Sets which groups read with {@code isolation.level=read_committed}. Brokers do not know a group's isolation level. The lag of
+         * these groups is measured to the last stable offset, where the oldest open transaction begins. The default is none.
          *
          * @param which tests a group id
          * @return this builder
@@ -247,9 +251,10 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Makes {@link ConsumerGroups#observe} include share and Streams groups. For a share group, the committed offset is its
-         * start offset, and the lag is what the brokers report after it. Both need kafka-clients 4.2; an older client leaves a
-         * gap, as does a group of a type that is newer than Quorate. By default, only classic and consumer groups are read.
+         * Makes {@link ConsumerGroups#observe} include share and Streams groups. For a share group, the committed offset is its start
+         * offset, and the lag is the lag that the brokers report from that offset. Both group types need kafka-clients 4.2; with an older
+         * client, they are reported as gaps. A group of a type that Quorate does not know yet is also reported as a gap. By default, only
+         * classic and consumer groups are read.
          *
          * @return this builder
          */
@@ -259,8 +264,9 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Reads lag only for the groups that have, or may have, a commit or an assignment in one of these topics. The partitions of the
-         * other groups are unavailable as {@code NOT_ASKED}, which does not make the result partial. By default, lag is read for all.
+         * Reads lag only for the groups that have, or may have, a commit or an assignment in one of these topics. For every other group,
+         * the partitions are unavailable and have a {@code NOT_ASKED} gap. That gap does not make the overall result partial. By default,
+         * lag is read for all groups.
          *
          * @param topics their names
          * @return this builder
@@ -272,8 +278,8 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets a source of partition counts, for example the last poll of the cluster, which saves describing those topics. By
-         * default, every topic with committed offsets is described.
+         * Sets a source of partition counts, for example the last poll of the cluster. A topic whose count is known need not be described.
+         * By default, every topic with committed offsets is described.
          *
          * @param known returns the partition count of a topic, or empty if it is unknown
          * @return this builder
@@ -283,11 +289,7 @@ public final class ConsumerGroups {
             return this;
         }
 
-        /**
-         * Returns the reader.
-         *
-         * @return the reader
-         */
+        /** {@return the reader} */
         public ConsumerGroups build() {
             return new ConsumerGroups(this);
         }

@@ -47,7 +47,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  *
  * <p>A change that times out is reported as a failure, but may still take effect when {@code __consumer_offsets} accepts writes again.
  *
- * <p>Needs Kafka 2.5, and 2.3 to remove static members. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Needs Kafka 2.5, except that removing static members needs only Kafka 2.3. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class GroupChanges {
 
@@ -84,12 +84,16 @@ public final class GroupChanges {
     /**
      * Plans a reset. Changes nothing.
      *
-     * <p>For a time, a partition with no record at or after it goes to its end. With {@code Current} and
-     * {@code Offsets}, a commit that is already outside the log stays, with a note. Skipped offsets of a partition
-     * without a commit are counted from the start of its log. Kafka reports how many records a share group has
-     * acknowledged after its start offset, but not which, so they count as if they came first. With {@code DESCRIBE} on
-     * the cluster, the plan notes topics that a DENY ACL hides. With such an ACL or {@code allow.everyone.if.no.acl.found}, that
-     * takes a listing of all topics and their ACLs, unless the request names its topics or partitions.
+     * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset. The
+     * targets {@code Current} and {@code Offsets} may keep a committed offset that is already outside the log; the plan then has a note.
+     *
+     * <p>If a partition has no committed offset, its skipped offsets are counted from the log start offset. For a share group, Kafka
+     * reports how many records after the start offset are acknowledged, but not which ones. The plan assumes that they directly follow the
+     * start offset.
+     *
+     * <p>If the principal has {@code DESCRIBE} on the cluster, the plan notes the topics that a DENY ACL hides. On a cluster with such an
+     * ACL or with {@code allow.everyone.if.no.acl.found}, this check lists all topics and their ACLs. The check is skipped if the request
+     * names its topics or partitions.
      *
      * @param request the group and its target offsets
      * @return the changes, and every reason to refuse them
@@ -100,16 +104,16 @@ public final class GroupChanges {
     }
 
     /**
-     * Restores a plan that another process created. It keeps the planned offsets, even if the target was "latest" or a time. {@link #apply}
-     * refuses it if it is outdated, and reports what has changed. Sends no request.
+     * Restores a plan that another process created. The restored plan keeps the planned offsets, even if the target was "latest" or a time.
+     * {@link #apply} refuses an outdated plan, and reports what has changed. Sends no request.
      *
-     * <p>A plan whose only problem was that the group had members can be read back, and applied once they have stopped. They may have
-     * consumed more in the meantime: a rewind then rereads more, and a plan that only skips leaves alone the partitions that have passed
-     * its target.
+     * <p>If the plan's only problem was that the group had members, you can restore the plan and apply it once the members have stopped.
+     * They may have consumed more records in the meantime. A plan that rewinds then makes the group reread those records too. A plan that
+     * only skips forward does not change the partitions in which the group has already passed the target offset.
      *
      * @param json the result of {@link ResetPlan#toJson()}
      * @return the plan, with the same fingerprint
-     * @throws IllegalArgumentException if it is not the JSON of a plan of this kind, or the plan had another problem
+     * @throws IllegalArgumentException if the text is not the JSON of a reset plan, or if the plan had a problem other than active members
      * @throws io.quorate.result.PlanChangedException if its changes were edited
      */
     public ResetPlan restorePlan(String json) {
@@ -134,7 +138,8 @@ public final class GroupChanges {
      * Plans a reset of every classic and consumer group that has commits; share and Streams groups are left out. Changes nothing.
      *
      * @param target the offsets to reset to
-     * @return a plan for each group, by id; if groups may be missing from the listing, also a refused one for the group {@code *}
+     * @return a plan for each group, ordered by id. If the group listing may be incomplete, the list also contains a refused plan with the
+     *     group id {@code *}
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<ResetPlan> planAll(ResetTarget target) {
@@ -172,8 +177,8 @@ public final class GroupChanges {
     }
 
     /**
-     * Deletes groups of any type with all their commits. Kafka refuses groups that have members. A job that assigns its
-     * own partitions has none, even while it runs.
+     * Deletes groups of any type with all their commits. Kafka refuses groups that have members. A job that assigns its own partitions does
+     * not count as a member, even while it runs.
      *
      * @param groupIds the groups
      * @return the groups that were not deleted, and why; empty if all were
@@ -247,8 +252,8 @@ public final class GroupChanges {
     }
 
     /**
-     * Removes static members, for example of a machine that will not come back, so that the group need not wait for their session
-     * to end. A member that is still running rejoins.
+     * Removes static members, for example those on a machine that will not come back, so that the group need not wait for their session to
+     * end. A member that is still running rejoins.
      *
      * @param groupId the group
      * @param instanceIds their {@code group.instance.id}
@@ -321,7 +326,7 @@ public final class GroupChanges {
     }
 
     /**
-     * {@return the result of {@link #removeMembers}: a success if every one of them was removed}
+     * {@return the result of {@link #removeMembers}: a success if every given member was removed}
      * @param groupId the group
      * @param instanceIds their {@code group.instance.id}
      * @param reason the reason, for the brokers' logs
@@ -379,8 +384,9 @@ public final class GroupChanges {
         }
 
         /**
-         * Lets a reset by time read the record before each target, as after {@code Quorate.connect}, so that it skips no records
-         * without a timestamp. Without this or READ on the topic, a plan notes where it could not check.
+         * Sets the reader with which a reset to a time checks the record before each target offset. The check keeps the reset from skipping
+         * records that have no timestamp. {@code Quorate.connect} sets a reader for you. If there is no reader, or the principal lacks READ
+         * on the topic, the plan notes which partitions were not checked.
          *
          * @param records a record reader for the same cluster
          * @return this builder

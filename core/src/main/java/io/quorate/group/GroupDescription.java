@@ -36,7 +36,7 @@ public record GroupDescription(
      * @param state its state
      * @param coordinator the node that coordinates it
      * @param members its members
-     * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
+     * @deprecated use the constructor with a {@link GroupPhase}, which works with every version of kafka-clients
      */
     @Deprecated
     public GroupDescription(
@@ -66,7 +66,8 @@ public record GroupDescription(
     }
 
     /**
-     * Returns groups with their members as a JSON section with {@code complete}, {@code gaps} and, by group id, {@code value}.
+     * Returns groups with their members as a JSON object with the keys {@code complete}, {@code gaps} and {@code value}. The {@code value}
+     * holds the groups by id.
      *
      * @param groups the result of {@link ConsumerGroups#observeMembers()}
      * @return the JSON

@@ -10,11 +10,11 @@ import org.apache.kafka.common.TopicPartition;
  * A member of a group.
  *
  * @param memberId the member id
- * @param instanceId its {@code group.instance.id}; empty if it has none, always for share groups
+ * @param instanceId its {@code group.instance.id}; empty if it has none, which is always the case in a share group
  * @param clientId its {@code client.id}
  * @param host the host that the member runs on
  * @param rack the member's rack; empty if it reported none
- * @param assignment the assigned partitions, sorted; for Streams, those of the active tasks
+ * @param assignment the assigned partitions, sorted; for a Streams member, the partitions of the active tasks
  */
 public record GroupMember(
         String memberId,

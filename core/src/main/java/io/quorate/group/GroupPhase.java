@@ -3,7 +3,7 @@ package io.quorate.group;
 
 import java.util.Arrays;
 
-/** The state of a group, from empty to stable: Kafka's {@code GroupState}, for every version of kafka-clients. */
+/** The state of a group. This enum mirrors Kafka's {@code GroupState}, but works with every version of kafka-clients. */
 public enum GroupPhase {
     /** The coordinator reported no state, or an unrecognized one. */
     UNKNOWN("Unknown"),

@@ -7,7 +7,8 @@ import java.util.Collection;
 /**
  * The lag of a group over several partitions. Unknown lag is reported as unknown, never as 0.
  *
- * @param offsets the sum of the known lags; where the committed offset is below the log start offset, the remaining log is counted
+ * @param offsets the sum of the known lags. If a committed offset is below the log start offset, the lag of that partition is counted from
+ *     the log start offset
  * @param lost the number of offsets that retention deleted before the group consumed them
  * @param withoutCommit the number of partitions without a committed offset
  * @param unknown the number of partitions whose log offsets could not be read
@@ -60,7 +61,7 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
     /**
      * Returns whether the lag of every partition is known.
      *
-     * @return {@code true} if every partition has a commit within a log whose end was read
+     * @return {@code true} if every partition has a known log end offset and a committed offset inside its log
      */
     public boolean isExact() {
         return withoutCommit == 0 && unknown == 0 && beyondEnd == 0;

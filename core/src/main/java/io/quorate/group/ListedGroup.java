@@ -11,7 +11,7 @@ import org.apache.kafka.common.GroupType;
  * @param type classic, consumer (KIP-848), share (KIP-932) or streams (KIP-1071); unknown if the brokers do not report it (before Kafka
  *     3.8)
  * @param protocol the protocol type of a classic group, for example {@code consumer} or {@code connect}; empty for a group that only
- *     commits
+ *     commits offsets
  * @param phase the group state
  */
 public record ListedGroup(String groupId, GroupType type, String protocol, GroupPhase phase) {
@@ -22,7 +22,7 @@ public record ListedGroup(String groupId, GroupType type, String protocol, Group
      * @param type its type
      * @param protocol the protocol type of a classic group
      * @param state its state
-     * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
+     * @deprecated use the constructor with a {@link GroupPhase}, which works with every version of kafka-clients
      */
     @Deprecated
     public ListedGroup(String groupId, GroupType type, String protocol, GroupState state) {

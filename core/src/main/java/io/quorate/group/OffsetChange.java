@@ -8,16 +8,16 @@ import org.apache.kafka.common.TopicPartition;
  * The change that an offset reset makes to one partition.
  *
  * @param partition the partition
- * @param from the current committed offset; empty if there is none. For a share group, its start offset plus the number of later offsets
- *     that it has acknowledged
+ * @param from the current committed offset; empty if there is none. For a share group, this is the start offset plus the number of later
+ *     offsets that the group has acknowledged
  * @param to the next offset that the group should read
  * @param logStart the first offset of the log when the plan was made; -1 if it could not be read
  * @param logEnd the end of the log when the plan was made; -1 if it could not be read
  */
 public record OffsetChange(TopicPartition partition, OptionalLong from, long to, long logStart, long logEnd) {
     /**
-     * Returns how many offsets the group will never read, of those that are still in the log. Offsets, not records: compaction
-     * and transactions leave holes. Without a commit, they are counted from the start of the log.
+     * Returns how many offsets the reset skips that are still in the log. The number of records may be lower, because compaction and
+     * transactions leave offsets without a record. If the group has no committed offset, the count begins at the log start offset.
      *
      * @return 0 or more
      */

@@ -17,12 +17,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads and writes the files of {@code kafka-consumer-groups.sh --reset-offsets}, {@code --from-file} and {@code --export}. The script writes no
- * header. A line is {@code topic,partition,offset} for one group, and {@code group,topic,partition,offset} for several. A file is limited
- * to 256 MiB, and a row to 1,048,576 characters. Semicolons or tabs, as spreadsheets save them, are also accepted as separators.
+ * Reads and writes the CSV files that {@code kafka-consumer-groups.sh --reset-offsets} uses with {@code --from-file} and {@code --export}.
+ * The script writes no header. A line is {@code topic,partition,offset} for one group, and {@code group,topic,partition,offset} for
+ * several. A file is limited to 256 MiB, and a row to 1,048,576 characters. Semicolons or tabs, as spreadsheets save them, are also
+ * accepted as separators.
  *
- * <p>Empty columns are ignored, and a header may name the columns in any order. A title is skipped unless it could be a damaged row of
- * data, so one that is a single word or contains a number needs a header below it.
+ * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is skipped, unless it could be
+ * a damaged data row. A title that is a single word or contains a number can therefore be skipped only if a header follows it.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
@@ -32,7 +33,7 @@ public final class OffsetsCsv {
     private OffsetsCsv() {}
 
     /**
-     * Reads the offsets of one group, from a file of either form.
+     * Reads the offsets of one group, from a file with or without a group column.
      *
      * @param file the file
      * @param groupId the group
@@ -67,7 +68,8 @@ public final class OffsetsCsv {
      *
      * @param plan the plan
      * @return lines of {@code topic,partition,offset}
-     * @throws IllegalArgumentException if the plan is refused or may miss hidden commits; active members do not prevent an export
+     * @throws IllegalArgumentException if the plan is refused, or may lack committed offsets in topics that the principal may not describe.
+     *     Active members do not prevent an export
      */
     public static String of(ResetPlan plan) {
         return lines(plan, "");
@@ -78,7 +80,8 @@ public final class OffsetsCsv {
      *
      * @param plans the plans
      * @return lines of {@code group,topic,partition,offset}
-     * @throws IllegalArgumentException if a plan is refused or may miss hidden commits; active members do not prevent an export
+     * @throws IllegalArgumentException if a plan is refused, or may lack committed offsets in topics that the principal may not describe.
+     *     Active members do not prevent an export
      */
     public static String of(List<ResetPlan> plans) {
         return plans.stream()

@@ -19,8 +19,8 @@ public sealed interface PartitionLag {
     record Lag(long offsets) implements PartitionLag {}
 
     /**
-     * The group has no committed offset for this partition, but is assigned it or has offsets for other partitions of the topic. Its
-     * starting position depends on {@code auto.offset.reset}, which only its clients know.
+     * The group has no committed offset for this partition, although the partition is assigned to a member or the group has offsets for
+     * other partitions of the topic. Its starting position depends on {@code auto.offset.reset}, which only its clients know.
      */
     record NoCommit() implements PartitionLag {}
 
@@ -41,7 +41,8 @@ public sealed interface PartitionLag {
     record BeyondLogEnd(long missing) implements PartitionLag {}
 
     /**
-     * The start or the end of the log could not be read, or a pending transaction may replace a commit that is below the log start.
+     * The start or the end of the log could not be read, or a pending transaction may replace a committed offset that is below the log
+     * start offset.
      *
      * @param gap the cause, for example that the partition has no leader or that the topic was deleted
      */

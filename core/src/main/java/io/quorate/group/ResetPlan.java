@@ -41,11 +41,7 @@ public record ResetPlan(
         this(request, changes, problems, List.of());
     }
 
-    /**
-     * Returns the plan as human-readable text.
-     *
-     * @return a line for each problem, each partition and each note, and the totals
-     */
+    /** {@return human-readable text with a line for each problem, partition and note, and the totals} */
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder("group " + request.groupId() + "\n");

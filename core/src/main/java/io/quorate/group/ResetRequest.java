@@ -47,7 +47,7 @@ public final class ResetRequest {
         this.unchecked = builder.unchecked;
     }
 
-    /** What to do about an offset outside the log. Brokers do not check this. */
+    /** How a reset handles a target offset outside the log. Brokers do not check whether a committed offset is inside the log. */
     public enum OutOfRange {
         /** Refuse the plan. */
         REFUSE,
@@ -86,11 +86,7 @@ public final class ResetRequest {
         return partitions;
     }
 
-    /**
-     * Returns what to do about offsets that are not in the log.
-     *
-     * @return refuse or clamp
-     */
+    /** {@return how the reset handles a target offset outside the log} */
     public OutOfRange outOfRange() {
         return outOfRange;
     }
@@ -198,7 +194,7 @@ public final class ResetRequest {
         }
 
         /**
-         * Selects these partitions. If not set, or empty, see {@link #topics}.
+         * Selects these partitions. If not set, or if the set is empty, the rules of {@link #topics} apply.
          *
          * @param some the partitions
          * @return this builder
@@ -210,8 +206,9 @@ public final class ResetRequest {
         }
 
         /**
-         * Sets what to do about offsets that are not in the log, about a time in the future, and about a time after the last record
-         * of every partition that would skip records. The default is {@link OutOfRange#REFUSE}.
+         * Sets how the reset handles a target that is out of range. An offset is out of range if it is outside the log. A time is out of
+         * range if it is in the future. A time is also out of range if it is later than the last record of every partition and the reset
+         * would skip unread records. The default is {@link OutOfRange#REFUSE}.
          *
          * @param what refuse or clamp
          * @return this builder
@@ -233,8 +230,8 @@ public final class ResetRequest {
         }
 
         /**
-         * Allows {@code Offset}, {@code Offsets} and {@code Shift} in partitions whose leader is offline or cannot report its log end
-         * offset. If the offset turns out to be outside the log, {@code auto.offset.reset} decides where the group resumes.
+         * Allows the targets {@code Offset}, {@code Offsets} and {@code Shift} in partitions whose leader is offline or cannot report its
+         * log end offset. If the offset turns out to be outside the log, {@code auto.offset.reset} decides where the group resumes.
          *
          * @return this builder
          */

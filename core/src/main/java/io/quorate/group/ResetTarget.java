@@ -18,10 +18,10 @@ public sealed interface ResetTarget {
     record Latest() implements ResetTarget {}
 
     /**
-     * The current offsets, committed again. This prevents their expiry for groups with {@code group.protocol=consumer} and for
-     * groups that only commit. The offsets of a classic group that had members still expire {@code offsets.retention.minutes}
-     * after the last member left, and the plan notes that. An offset outside the log is kept, with a note, unless the request
-     * clamps it.
+     * Commits the group's current offsets again. This keeps the offsets from expiring if the group uses {@code group.protocol=consumer}, or
+     * if it only commits offsets and has never had members. The offsets of a classic group that had members still expire
+     * {@code offsets.retention.minutes} after the last member left, and the plan has a note about the expiry. An offset outside the log is
+     * kept and noted in the plan, unless the request uses {@link ResetRequest.OutOfRange#CLAMP}.
      */
     record Current() implements ResetTarget {}
 
@@ -42,7 +42,7 @@ public sealed interface ResetTarget {
     /**
      * The first record at or after a time.
      *
-     * @param time the time; one before 1970 selects the first record
+     * @param time the time; a time before 1970 selects the first record
      */
     record Timestamp(Instant time) implements ResetTarget {}
 
@@ -67,7 +67,7 @@ public sealed interface ResetTarget {
     }
 
     /**
-     * Returns the offsets of a backup.
+     * Returns a target that restores the offsets in a backup.
      *
      * @param commits the commits of a group, as a {@code GroupBackup} has them
      * @return the target

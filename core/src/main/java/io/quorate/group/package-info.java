@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Consumer groups: {@link io.quorate.group.ConsumerGroups} reads members, committed offsets and lag, {@link
- * io.quorate.group.GroupChanges} resets and deletes them.
+ * Consumer groups: {@link io.quorate.group.ConsumerGroups} reads members, committed offsets and lag. {@link io.quorate.group.GroupChanges}
+ * resets offsets and deletes groups.
  */
 @CheckReturnValue
 @NullMarked

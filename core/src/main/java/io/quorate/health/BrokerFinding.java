@@ -10,9 +10,9 @@ import java.util.List;
 /**
  * Health findings about brokers.
  *
- * <p>A restart is distinguished from a crash by when the broker last fetched the metadata log. A monitor sees a shutdown only if it polls
- * within half of {@code broker.session.timeout.ms}. A restarting broker still counts as missing. With ZooKeeper, and before Kafka 4.0, a
- * broker that is down is "not registered".
+ * <p>The health check tells a controlled shutdown from a crash by the time at which the broker last fetched the metadata log. A monitor
+ * recognizes a controlled shutdown only if it polls within half of {@code broker.session.timeout.ms} after the shutdown. A restarting
+ * broker still counts as missing. With ZooKeeper, and before Kafka 4.0, a broker that is down is reported as "not registered".
  */
 public sealed interface BrokerFinding extends HealthFinding {
     /**

@@ -52,7 +52,7 @@ public final class ClusterHealth {
      *
      * @param gap why the cluster is unreachable
      * @param at when that was observed
-     * @return critical and stale, with one finding
+     * @return a health result that is critical and stale, and has one finding
      */
     public static ClusterHealth unreachable(Gap gap, Instant at) {
         return new ClusterHealth(
@@ -60,22 +60,23 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the health of this cluster after it has become unreachable. The result remembers since when brokers have been offline.
+     * Returns the health of this cluster after it has become unreachable. The result remembers how long each broker has been offline.
      *
      * @param gap why the cluster is unreachable
      * @param at when that was observed
-     * @return critical and stale, with one finding
+     * @return a health result that is critical and stale, and has one finding
      */
     public ClusterHealth lost(Gap gap, Instant at) {
         return new ClusterHealth(clusterId, at, true, List.of(new SightFinding.Unreachable(gap)), memory);
     }
 
     /**
-     * Returns this health with findings about transactions, which {@code ClusterObserver} does not read.
+     * Returns a copy of this result that includes findings about transactions. They are passed separately because {@code ClusterObserver}
+     * does not read transactions.
      *
      * @param open the transactions that have been open for a long time
      * @param at when they were observed
-     * @return the health, with a finding if any of them is hanging
+     * @return the health, with a finding if any of the transactions is hanging
      */
     public ClusterHealth withTransactions(List<OpenTransaction> open, Instant at) {
         List<OpenTransaction> hanging = open.stream()
@@ -89,29 +90,17 @@ public final class ClusterHealth {
         return new ClusterHealth(clusterId, observedAt, stale, all, memory);
     }
 
-    /**
-     * Returns the cluster id.
-     *
-     * @return the id, or empty if no broker has ever responded
-     */
+    /** {@return the cluster id, or empty if no broker has ever responded} */
     public Optional<String> clusterId() {
         return clusterId;
     }
 
-    /**
-     * Returns when the cluster was read.
-     *
-     * @return the time at which reading began
-     */
+    /** {@return the time at which reading the cluster began} */
     public Instant observedAt() {
         return observedAt;
     }
 
-    /**
-     * Returns the overall status.
-     *
-     * @return the worst status of any finding; {@link HealthStatus#HEALTHY} if there is none
-     */
+    /** {@return the overall status, which is the worst status of any finding; {@link HealthStatus#HEALTHY} if there are no findings} */
     public HealthStatus status() {
         return findings.stream().map(HealthFinding::status).reduce(HealthStatus.HEALTHY, HealthStatus::worse);
     }
@@ -150,11 +139,7 @@ public final class ClusterHealth {
         return findings.stream().filter(kind::isInstance).map(kind::cast).findFirst();
     }
 
-    /**
-     * Returns the ids of all findings.
-     *
-     * @return {@link HealthFinding#id() ids}, the worst first
-     */
+    /** {@return the {@link HealthFinding#id() ids} of all findings, the most severe first} */
     public List<String> findingIds() {
         return findings.stream().map(HealthFinding::id).toList();
     }

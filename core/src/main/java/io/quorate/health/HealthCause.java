@@ -42,7 +42,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
                 .collect(Collectors.joining(" "));
     }
 
-    /** {@return human-readable text, with the remedy for the finding and for each effect that may need its own} */
+    /** {@return human-readable text, with the remedy for the finding and for each effect that may need a separate remedy} */
     public String describe() {
         return finding.describe()
                 + effects.stream()

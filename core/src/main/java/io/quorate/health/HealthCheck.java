@@ -20,8 +20,9 @@ import java.util.Optional;
  * ClusterHealth verdict = HealthCheck.with(policy).check(quorate.observe());
  * }</pre>
  *
- * <p>It requires every section of the state; one that is missing or partial is a finding, and then the cluster is not healthy. Time and
- * memory grow with the partition count; no object is allocated for a healthy partition.
+ * <p>The check requires every section of the cluster state, such as brokers, topics and configs. A missing or partial section is reported
+ * as a finding, and the cluster then does not count as healthy. Time and memory grow with the partition count; no object is allocated for a
+ * healthy partition.
  *
  * <p>Thread-safe.
  */
@@ -97,7 +98,7 @@ public final class HealthCheck {
      * @param verdict a result of {@code check}
      * @param transactions the long-running transactions
      * @param tiered the partitions with remote storage
-     * @return the verdict with the findings on both
+     * @return the given result, extended by the findings on transactions and tiered storage
      */
     public ClusterHealth extend(
             ClusterHealth verdict,

@@ -144,7 +144,7 @@ public final class HealthPolicy {
         private Builder() {}
 
         /**
-         * Sets which brokers should be online. If not set, those that are registered or host a replica.
+         * Sets which brokers should be online. If not set, every broker that is registered or hosts a replica is expected.
          *
          * @param nodeIds their node ids
          * @return this builder
@@ -155,7 +155,7 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets which brokers should be online. If not set, those that are registered or host a replica.
+         * Sets which brokers should be online. If not set, every broker that is registered or hosts a replica is expected.
          *
          * @param topology the declared topology, whose brokers are expected
          * @return this builder
@@ -167,8 +167,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many brokers may be missing before that alone is critical. The default is 1, which a replication factor of 3
-         * with {@code min.insync.replicas=2} tolerates without affecting producers.
+         * Sets how many brokers may be missing before the finding about missing brokers becomes critical. The default is 1, which a
+         * replication factor of 3 with {@code min.insync.replicas=2} tolerates without affecting producers.
          *
          * @param brokers 0 or more
          * @return this builder
@@ -180,8 +180,9 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many voters may be down before a metadata quorum that tolerates no further failure is critical. With the
-         * default of 0, a cluster of three combined nodes is critical during every restart; set 1 to avoid those alerts.
+         * Sets how many voters may be down without a critical finding. The finding is critical if more voters are down and the metadata
+         * quorum cannot tolerate another failure. With the default of 0, a cluster of three combined nodes is critical during every
+         * restart; set 1 to avoid those alerts.
          *
          * @param voters 0 or more
          * @return this builder
@@ -236,8 +237,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets the fraction of partitions that may be led by a replica other than their in-sync preferred leader. The default is
-         * 0.10, like that of {@code leader.imbalance.per.broker.percentage}.
+         * Sets the fraction of partitions that may be led by a replica other than their in-sync preferred leader. The default is 0.10,
+         * which matches the default of {@code leader.imbalance.per.broker.percentage}.
          *
          * @param ratio 0 to 1
          * @return this builder
@@ -252,9 +253,9 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets the sections that are expected to be unavailable, because the principal may not read them, the cluster does not
-         * support them, or they are not requested. Such a section gives an INFO finding and the cluster can still be healthy. A
-         * request that should work and fails is still reported. By default, every section is required.
+         * Sets the sections that are expected to be unavailable, because the principal may not read them, the cluster does not support
+         * them, or they are not requested. Such a section gives an INFO finding and the cluster can still be healthy. A request that fails
+         * for any other reason is still reported. By default, every section is required.
          *
          * <p>Brokers and topics cannot be ignored. If you ignore the quorum, you are not told when the brokers' metadata is stale.
          *

@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The sections of cluster state that a health check uses, some of which may be intentionally hidden from the monitor.
+ * The parts of the cluster state that a health check uses. A {@link HealthPolicy} can ignore sections that are intentionally hidden from
+ * the monitor.
  *
  * <p>Later releases may add constants.
  */
@@ -20,7 +21,10 @@ public enum HealthSection {
     FEATURES,
     /** Topics, their partitions, leaders and in-sync replicas. */
     TOPICS,
-    /** {@code min.insync.replicas} and the other topic configs; also replica lists, on a service that does not report them. */
+    /**
+     * {@code min.insync.replicas} and the other topic configs. If a Kafka service does not report replica lists, the missing lists also
+     * count as part of this section.
+     */
     TOPIC_CONFIGS,
     /** The per-broker configs. */
     BROKER_CONFIGS,

@@ -33,7 +33,7 @@ public sealed interface SettingFinding extends HealthFinding
             return "throttles-left-behind";
         }
 
-        /** A warning only if both a rate and throttled replicas are set, because neither has an effect alone. */
+        /** The severity is a warning only if both a rate and throttled replicas are set, because neither has an effect alone. */
         @Override
         public HealthSeverity severity() {
             return rates.isEmpty() || topics.isEmpty() ? HealthSeverity.INFO : HealthSeverity.WARNING;
@@ -140,9 +140,9 @@ public sealed interface SettingFinding extends HealthFinding
     }
 
     /**
-     * Tools hold claims on the cluster, or its claims could not be read.
+     * Tools have announced that they are working on the cluster (see {@link io.quorate.cluster.Claim}), or those claims could not be read.
      *
-     * @param claims the live claims
+     * @param claims the claims that are in effect
      */
     record Claimed(Observed<List<Claim>> claims) implements SettingFinding {
         @Override

@@ -121,10 +121,11 @@ public sealed interface SightFinding extends HealthFinding {
 
     /**
      * Some state is never available on this cluster: the Kafka release does not report it, kafka-clients is too old to request it, or the
-     * policy ignores it. Denied topic configs are also reported here, while all replicas of the topic are in sync.
+     * policy ignores it. Topic configs that the principal may not read are also reported here, as long as all replicas of the topic are in
+     * sync.
      *
      * @param gaps the unavailable state
-     * @param severity a warning if the health status depends on any of it
+     * @param severity a warning if the health status depends on any of the unavailable state
      */
     record NotVisible(List<Gap> gaps, HealthSeverity severity) implements SightFinding {
         /** Copies the gaps. */

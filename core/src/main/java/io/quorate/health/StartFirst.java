@@ -9,7 +9,8 @@ import io.quorate.internal.text.Text;
  * @param nodeId the broker id
  * @param partitions the number of partitions that it recovers, excluding those recovered by brokers earlier in the list
  * @param recovery whether the recovery loses records
- * @param online {@code true} if it is already running but does not lead them, which points to its disk rather than its process
+ * @param online {@code true} if the broker is already running but does not lead the partitions, which suggests a problem with its disk
+ *     rather than its process
  */
 public record StartFirst(int nodeId, int partitions, Recovery recovery, boolean online) {
     /** The risk of data loss when a broker recovers an offline partition, from best to worst. */

@@ -9,7 +9,8 @@ import java.util.List;
 /** Health findings about tiered storage. */
 public sealed interface TieredStorageFinding extends HealthFinding {
     /**
-     * Segment uploads to remote storage are behind. This is a warning once it prevents retention from deleting segments.
+     * Segment uploads to remote storage are behind. The finding becomes a warning once the backlog prevents retention from deleting
+     * segments.
      *
      * @param partitions the partitions that are behind, the worst first
      */

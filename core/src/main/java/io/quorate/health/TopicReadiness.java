@@ -6,14 +6,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Whether an application's own topics can be used, as far as the cluster's metadata shows. Nothing is produced or consumed, and the
- * reason claims only what was checked.
+ * Whether an application's own topics can be used, as far as the cluster's metadata shows. Nothing is produced or consumed, and
+ * {@code reason} mentions only the checks that were made.
  *
  * <pre>{@code
  * TopicReadiness readiness = TopicReadiness.of(Set.of("orders"), quorate.observe());
  * }</pre>
  *
- * <p>{@code HealthMonitor.topicReadiness()} keeps it up to date, and also checks the principal's permissions. Immutable.
+ * <p>{@code HealthMonitor.topicReadiness()} keeps this result up to date, and also checks the principal's permissions. Immutable.
  *
  * @param status the verdict
  * @param reason a human-readable summary of the checks or the problem
@@ -21,11 +21,11 @@ import java.util.Set;
 public record TopicReadiness(Status status, String reason) {
     /** The verdict, from best to worst. */
     public enum Status {
-        /** Every topic exists, and every partition has a leader and is not known or suspected to be below min ISR. */
+        /** Every topic exists, every partition has a leader, and no partition is known or suspected to be below min ISR. */
         UP,
-        /** Nothing is known to be wrong, but something that matters could not be checked. */
+        /** Nothing is known to be wrong, but a required check could not be made. */
         UNKNOWN,
-        /** A topic is missing or not permitted, or a partition is offline or below min ISR. */
+        /** A topic is missing, the principal may not use a topic, or a partition is offline or below min ISR. */
         DOWN
     }
 
@@ -36,14 +36,16 @@ public record TopicReadiness(Status status, String reason) {
     }
 
     /**
-     * Checks topics in a state. Pure; other topics and their gaps do not count.
+     * Checks the given topics in an observed cluster state, without sending requests. Other topics do not affect the result, even if they
+     * could not be read.
      *
-     * <p>{@code min.insync.replicas} is needed only for a topic with a replica that is out of sync; the status is {@code UNKNOWN} if it
-     * could not be read then, or if there is an {@link io.quorate.cluster.MinIsr#unknownCap}. With all replicas in sync and
-     * the value unknown, it is {@code UP}, and the reason says that the value was not checked.
-     * On a service that reports no replica lists, only leaders are checked.
+     * <p>{@code min.insync.replicas} is needed only for a topic with a replica that is out of sync. If the value could not be read for such
+     * a topic, the status is {@code UNKNOWN}. The status is also {@code UNKNOWN} if the value exceeds the number of replicas and the
+     * leader's release is unknown (see {@link io.quorate.cluster.MinIsr#unknownCap}). If all replicas are in sync and the value is unknown,
+     * the status is {@code UP}, and the reason says that the value was not checked. On a service that reports no replica lists, only
+     * leaders are checked.
      *
-     * @param topics the topic names; with none, the only claim is that the brokers respond
+     * @param topics the topic names; if there are none, the result says only that the brokers respond
      * @param state the whole cluster, or at least these topics; sections needed: topics, topic configs
      * @return the worst status of any topic
      */

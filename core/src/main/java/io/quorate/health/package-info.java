@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Determines whether a cluster is healthy: {@link io.quorate.health.HealthCheck} turns a {@link io.quorate.cluster.ClusterState} into one
- * verdict with all its reasons, {@link io.quorate.health.ClusterHealth}. State that could not be read never counts as healthy.
+ * Determines whether a cluster is healthy: {@link io.quorate.health.HealthCheck} turns a {@link io.quorate.cluster.ClusterState} into a
+ * {@link io.quorate.health.ClusterHealth}, which holds the overall status and all findings. State that could not be read never counts as
+ * healthy.
  */
 @CheckReturnValue
 @NullMarked

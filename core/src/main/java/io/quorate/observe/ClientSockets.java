@@ -18,8 +18,8 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * Sockets that connect as Kafka's clients do: with TLS, and with their trust store and certificate, if so configured. For code that
- * contacts a node without {@code Admin}, such as {@link KafkaVersionProbe}.
+ * Sockets that connect as Kafka's clients do. If the client settings enable TLS, the sockets use the configured trust store and client
+ * certificate. They are meant for code that contacts a node without {@code Admin}, such as {@link KafkaVersionProbe}.
  *
  * <pre>{@code
  * UpgradeObserver.builder(admin).sockets(ClientSockets.of(clientConfig))

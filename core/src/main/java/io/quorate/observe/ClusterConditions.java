@@ -18,7 +18,8 @@ public final class ClusterConditions {
     private ClusterConditions() {}
 
     /**
-     * Returns a condition that the given brokers are registered and not fenced. Needs no section.
+     * Returns a condition that the given brokers are registered and not fenced. It needs no {@link Section}, because brokers are always
+     * read.
      *
      * @param nodeIds the broker ids
      * @return the condition
@@ -37,8 +38,8 @@ public final class ClusterConditions {
     /**
      * Returns a condition that the given topics exist. Needs {@link Section#TOPICS}.
      *
-     * <p>A topic that was just created is not known to every broker at once; {@link #everyIsrFull} says nothing about a
-     * topic that it does not see, so wait for both.
+     * <p>A topic that was just created is not known to every broker at once. {@link #everyIsrFull} ignores a topic that is not listed yet,
+     * so wait for both conditions.
      *
      * @param names the topic names
      * @return the condition

@@ -30,7 +30,7 @@ public final class ClusterObservationException extends KafkaOperationException {
     }
 
     /**
-     * {@return this failure with the diagnosis in its message and its gap; itself if the diagnosis found no problem}
+     * {@return a copy of this exception whose message and gap include the diagnosis, or this exception if the diagnosis found no problem}
      * @param diagnosis a diagnosis of the settings of the client that failed
      */
     public ClusterObservationException withDiagnosis(ConnectionDiagnosis diagnosis) {

@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <ol>
- *   <li>The brokers are read first, fenced ones too; the active controller is taken from the metadata quorum.
- *   <li>Data that brokers serve locally is requested concurrently: topics in batches of at most 200, and each online broker
- *       separately. Each call has its own timeout.
+ *   <li>The brokers are read first, including fenced ones. The active controller is taken from the metadata quorum.
+ *   <li>Data that brokers serve locally is requested concurrently. Topics are requested in batches of at most 200, and each online broker
+ *       is queried separately. Each call has its own timeout.
  *   <li>Requests that brokers forward to the active controller are sent last, because without a quorum they would delay the others.
- *   <li>A failed request leaves a gap in its section, never an empty section.
+ *   <li>A failed request is recorded as a {@link io.quorate.cluster.Gap} in the affected {@link Section} of the state. It never makes the
+ *       section look empty.
  * </ol>
  *
  * <p>A client with {@code bootstrap.controllers} reads the quorum and the features even while all brokers are down; the sections
@@ -122,10 +123,9 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets the overall timeout of each {@link ClusterObserver#observe()}, including retries. It runs on the system clock. A
-         * section that
-         * is not read in time has an {@code UNREACHABLE} gap; if the brokers are not, {@code observe()} throws. If not set, only
-         * {@link #callTimeout} applies.
+         * Sets the overall timeout of each {@link ClusterObserver#observe()}, including retries. It runs on the system clock. A section
+         * that is not read in time has an {@code UNREACHABLE} gap; if the broker list is not read in time, {@code observe()} throws. If not
+         * set, only {@link #callTimeout} applies.
          *
          * @param limit zero or more; with zero no request is sent
          * @return this builder
@@ -152,7 +152,8 @@ public final class ClusterObserver {
 
         /**
          * Sets the sections to read in addition to the brokers. By default, all are read. If a topic has fewer replicas than its
-         * {@code min.insync.replicas}, features and broker configs are added where needed and permitted, to tell whether it accepts writes.
+         * {@code min.insync.replicas}, the broker's release decides whether the topic accepts writes. The observer then also reads features
+         * and broker configs, as far as they are needed and the principal may read them.
          *
          * @param wanted the sections
          * @return this builder
@@ -177,7 +178,8 @@ public final class ClusterObserver {
          * Sets topics to describe by name, even if the brokers do not list them. A listing omits topics that the principal may
          * not describe, so only a request by name distinguishes a denied topic from a missing one. The default is none.
          *
-         * @param names the topics; one that does not exist is absent from the state, and one that may not be described is a gap
+         * @param names the topics. A topic that does not exist is absent from the state, and a topic that the principal may not describe is
+         *     reported as a gap
          * @return this builder
          */
         public Builder topicsByName(Set<String> names) {
@@ -186,7 +188,7 @@ public final class ClusterObserver {
         }
 
         /**
-         * Reads only the topics of {@link #topicsByName}, without listing the others, which is expensive on a large cluster. By
+         * Reads only the topics of {@link #topicsByName}. This avoids listing all topics, which is expensive on a large cluster. By
          * default, topics are listed.
          *
          * @return this builder
@@ -197,8 +199,9 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets the topics whose configs are read for {@link Section#TOPIC_CONFIGS}, which needs DESCRIBE_CONFIGS on each. The others have
-         * neither configs nor a gap, and no request is sent if none is wanted. If not set, all topics that are read.
+         * Sets the topics whose configs are read for {@link Section#TOPIC_CONFIGS}. The principal needs DESCRIBE_CONFIGS on each of these
+         * topics. For other topics, the state has neither configs nor a gap. If no topic is selected, no request is sent. If not set, the
+         * configs of all observed topics are read.
          *
          * @param wanted tests a topic name
          * @return this builder
@@ -221,9 +224,9 @@ public final class ClusterObserver {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic, where that cannot be verified: without DESCRIBE on the cluster, or on a
-         * service that reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic refuse there. Topics that
-         * are known to be hidden are reported either way.
+         * Acknowledges that the principal may describe every topic. The observer cannot verify this if the principal lacks DESCRIBE on the
+         * cluster, or if the service reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic refuse to run
+         * in those cases. Topics that are known to be hidden are reported either way.
          *
          * @return this builder
          */
@@ -233,8 +236,8 @@ public final class ClusterObserver {
         }
 
         /**
-         * Leaves {@link ClusterState#topicVisibility()} unknown, for frequent polls and for callers that need only some topics. If not set,
-         * it is checked whenever topics are listed, which takes a few more requests unless log dirs are read anyway.
+         * Leaves {@link ClusterState#topicVisibility()} unknown. Use it for frequent polls and for callers that need only some topics. If
+         * not set, visibility is checked whenever topics are listed. The check takes a few more requests unless log dirs are read anyway.
          *
          * @return this builder
          */

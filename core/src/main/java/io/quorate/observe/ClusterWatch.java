@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Waits until a cluster meets a condition: reads it repeatedly, and reports the unmet conditions after the timeout. A
- * cluster that does not respond is a condition that is not met yet, not an error.
+ * Waits until a cluster meets a condition. The watch polls the cluster, and reports the unmet conditions if the timeout expires. If the
+ * cluster does not respond, the watch treats the condition as not met yet and keeps waiting.
  *
  * <pre>{@code
  * ClusterWatch.using(observer).await(ClusterConditions.brokersOnline(Set.of(1, 2, 3)), Duration.ofMinutes(2));
  * }</pre>
  *
- * <p>Observe only the sections that the conditions need: {@link Section#BROKER_CONFIGS} and {@link Section#LOG_DIRS} ask
- * each broker, and one that has just died delays every poll for a call timeout until it is fenced.
+ * <p>Observe only the sections that the conditions need: {@link Section#BROKER_CONFIGS} and {@link Section#LOG_DIRS} ask each broker, so a
+ * broker that has just died delays every poll by one call timeout until the broker is fenced.
  *
  * <p>Thread-safe.
  */

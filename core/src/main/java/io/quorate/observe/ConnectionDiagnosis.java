@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Each bootstrap server is tested step by step (name, TCP, TLS, SASL, metadata), and then each address that the cluster
- * advertises. A broker is contacted at no other address. The test needs no ACL and changes nothing. Credentials are sent only with
- * the configured protocol and mechanism, and no text contains one. Config providers, login modules and callback handlers run as in
- * a client, so they may contact their own services.
+ * <p>Each bootstrap server is tested step by step (name resolution, TCP, TLS, SASL, metadata). Then each address that the cluster
+ * advertises is tested. Brokers are contacted only at the bootstrap and advertised addresses. The test needs no ACL and changes nothing.
+ * Credentials are sent only with the configured protocol and mechanism, and they never appear in the diagnosis. Config providers, login
+ * modules and callback handlers run as in a client, so they may contact their own services.
  *
  * <p>Immutable.
  */
@@ -68,7 +68,7 @@ public final class ConnectionDiagnosis implements OperationResult {
      * Tests the connection, and waits up to 5 s for an address that does not respond.
      *
      * @param settings the settings of a producer, consumer, {@code Admin} or Streams application
-     * @return the diagnosis; invalid settings are a finding too
+     * @return the diagnosis; invalid settings are reported in the diagnosis too
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public static ConnectionDiagnosis of(Map<String, ?> settings) {
@@ -89,7 +89,8 @@ public final class ConnectionDiagnosis implements OperationResult {
     /**
      * {@return the diagnosis; see {@link #of(Map)}}
      * @param settings the settings of a Kafka client
-     * @param timeout how long to wait for an address at each step, after which it gets a second, shorter attempt; more than zero
+     * @param timeout how long to wait for an address at each step; must be more than zero. An address that times out gets a second attempt
+     *     with a shorter timeout
      */
     public static ConnectionDiagnosis of(Map<String, ?> settings, Duration timeout) {
         Duration patience = Durations.positive("timeout", timeout);
@@ -138,7 +139,7 @@ public final class ConnectionDiagnosis implements OperationResult {
         return passed;
     }
 
-    /** {@return the other addresses that failed, such as one bootstrap server of several} */
+    /** {@return the failures other than {@link #problem()}, for example that one of several bootstrap servers is down} */
     public List<String> warnings() {
         return warnings;
     }

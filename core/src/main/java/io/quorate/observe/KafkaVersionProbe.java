@@ -34,9 +34,10 @@ import org.apache.kafka.common.KafkaException;
 
 /**
  * Reads the features and protocol versions that each node supports; {@code Upgrades.brokerVersions} in {@code quorate-upgrade} derives the
- * Kafka release from them. Brokers are asked through {@code Admin}: for the features that they support, and for
- * {@code inter.broker.protocol.version} where there is no {@code metadata.version} among them. Controllers, and brokers that answered
- * neither, are asked for their {@code ApiVersions} on a separate connection, which needs an endpoint and no authorization.
+ * Kafka release from them. The probe asks brokers for their supported features through {@code Admin}. If those features do not include
+ * {@code metadata.version}, it also reads {@code inter.broker.protocol.version}. Controllers, and brokers that answered neither request,
+ * get an {@code ApiVersions} request on a separate connection. That request needs no authorization, but the node's endpoint must be set on
+ * the builder.
  *
  * <p>Tested on Kafka 2.1 to 4.3. It changes nothing in the cluster. Thread-safe. The caller owns {@code Admin}.
  */
@@ -141,8 +142,8 @@ public final class KafkaVersionProbe {
     }
 
     /**
-     * Asks a controller whether it runs with {@code zookeeper.metadata.migration.enable}. As long as one does, the migration from ZooKeeper
-     * is not finalized, which brokers do not report.
+     * Asks a controller whether it runs with {@code zookeeper.metadata.migration.enable}. As long as any controller has that setting
+     * enabled, the migration from ZooKeeper is not finalized. Brokers do not report this state.
      *
      * @param controller a node whose endpoint was set on the builder
      * @return whether migration is enabled; a gap if the controller did not respond

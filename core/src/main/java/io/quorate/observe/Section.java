@@ -13,9 +13,9 @@ public enum Section {
     FEATURES,
     /** Topics and partitions. */
     TOPICS,
-    /** The configs of topics that affect safety. */
+    /** The topic configs that affect safety. */
     TOPIC_CONFIGS,
-    /** The configs of brokers that affect safety, and the cluster-wide defaults. */
+    /** The broker configs that affect safety, and the cluster-wide defaults. */
     BROKER_CONFIGS,
     /** The ongoing reassignments. Needs Kafka 2.4. */
     REASSIGNMENTS,

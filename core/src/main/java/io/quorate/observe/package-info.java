@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads clusters: {@link io.quorate.observe.ClusterObserver} once, {@link io.quorate.observe.ClusterWatch} until a
- * condition is met. Nothing is changed.
+ * Reads clusters without changing them. {@link io.quorate.observe.ClusterObserver} reads a cluster once, and
+ * {@link io.quorate.observe.ClusterWatch} polls it until a condition is met.
  */
 @CheckReturnValue
 @NullMarked

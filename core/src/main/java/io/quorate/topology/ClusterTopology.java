@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * System.out.println(topology.failureTolerance().table()); // what it survives
  * }</pre>
  *
- * <p>{@link ClusterTopologyBuilder#build()} enforces consistency: node ids are unique, listeners do not collide, and properties exist in
- * the release. {@link #check()} and {@link #failureTolerance()} report the risks of a valid topology. A topology describes a new cluster;
- * {@link #changeFrom} turns it into a change of an existing one. Immutable and thread-safe.
+ * <p>{@link ClusterTopologyBuilder#build()} enforces consistency: node ids are unique, listeners do not collide, and the declared Kafka
+ * release supports the properties. {@link #check()} and {@link #failureTolerance()} report the risks of a valid topology. A topology
+ * describes a new cluster; {@link #changeFrom} computes the steps that take an existing cluster to this topology. Immutable and
+ * thread-safe.
  */
 public final class ClusterTopology {
     private final String name;
@@ -120,8 +121,9 @@ public final class ClusterTopology {
     }
 
     /**
-     * {@return the Kafka release that the topology is declared for} For a running cluster, it is the first release of its line, or the
-     * builder's default if Quorate does not know that line.
+     * {@return the Kafka release that the topology is declared for} If the topology was read from a running cluster, this is the first
+     * release of the cluster's minor version, such as 4.1.0 for any 4.1.x. If Quorate does not know that minor version, this is the
+     * builder's default release.
      */
     public Release release() {
         return release;
@@ -182,7 +184,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns the listeners of a node: those that match its roles, in the networks in which it has a host.
+     * Returns the listeners of a node. A node has each listener that matches its roles, provided that the node has a host in the listener's
+     * network.
      *
      * @param node a node
      * @return its listeners
@@ -249,8 +252,9 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns the name of each node's pod on Kubernetes: that of its StatefulSet, a hyphen and its ordinal. A new cluster has a
-     * StatefulSet for each role and rack. A node that a change adds gets one of its own, so it never inherits a volume.
+     * Returns the name of each node's pod on Kubernetes. The name consists of the StatefulSet's name, a hyphen and the pod's ordinal. A new
+     * cluster has a StatefulSet for each role and rack. A node that is added through {@link #changeFrom} gets its own StatefulSet, so it
+     * never inherits the volume of another node.
      *
      * @return the names, by node id
      */
@@ -263,16 +267,16 @@ public final class ClusterTopology {
      *
      * @param namespace the Kubernetes namespace
      * @return the new topology
-     * @throws IllegalArgumentException if a rack cannot be part of a name, or a node is known to run at another address
+     * @throws IllegalArgumentException if a rack cannot be part of a Kubernetes resource name, or a node is known to run at another address
      */
     public ClusterTopology inPods(String namespace) {
         return Pods.withHosts(this, namespace);
     }
 
     /**
-     * Returns the id of a controller's metadata log directory, which is used to format the initial voters of a dynamic
-     * quorum. Unless the node sets it, it is derived from the cluster id and the node id, so the same topology always
-     * generates the same files. A controller that joins later generates its own id, which this method does not know.
+     * Returns the id of a controller's metadata log directory, which is used to format the initial voters of a dynamic quorum. Unless the
+     * node declares a directory id, the id is derived from the cluster id and the node id, so the same topology always generates the same
+     * files. A controller that joins later generates its own id, which this method does not know.
      *
      * @param node a controller
      * @return the id
@@ -327,11 +331,11 @@ public final class ClusterTopology {
      * }</pre>
      *
      * <p>Added controllers join the existing quorum, and never bootstrap a new one. Every remaining node keeps its id, roles, rack,
-     * addresses, log dirs and pod. A rack that {@link ClusterTopologyBuilder#spreadOver} chose is replaced by the node's current rack, and
-     * added nodes go to the racks with the fewest nodes of their kind.
+     * addresses, log dirs and pod. If {@link ClusterTopologyBuilder#spreadOver} assigned the racks, existing nodes keep their current rack
+     * instead, and each added node goes to the rack with the fewest nodes of its role.
      *
-     * @param predecessor the cluster as it is now: {@code quorate.topology()}. A declared topology, or the {@link
-     *     TopologyChange#topology()} of the last change, is accepted, but lacks whatever has changed in the cluster since
+     * @param predecessor the cluster as it is now, usually {@code quorate.topology()}. You can also pass a declared topology or the
+     *     {@link TopologyChange#topology()} of the last change, but these do not reflect later changes in the cluster
      * @return the change; it has no steps if the cluster already matches
      * @throws IllegalArgumentException if the change cannot be made safely; the message lists every reason, with its remedy
      */
@@ -350,7 +354,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal, public only for another package of Quorate: guards files that name the initial voters of a quorum.
+     * Internal, public only for another package of Quorate: checks that generated files, which name the initial voters, cannot bootstrap a
+     * second quorum in a running cluster.
      *
      * @throws IllegalArgumentException if this topology was read from a running cluster, and has gained controllers
      */
@@ -359,9 +364,11 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal, public only for another package of Quorate: guards a Compose file.
+     * Internal, public only for another package of Quorate: checks that a generated Compose file would not give a running node an empty
+     * volume.
      *
-     * @throws IllegalArgumentException if a node was seen to run from something other than a generated Compose file
+     * @throws IllegalArgumentException if the settings or address of a running node show that it was not started from a generated Compose
+     *     file
      */
     public void requireComposeServices() {
         nodes.values().forEach(node -> RunningNodes.requireComposeService(this, node));

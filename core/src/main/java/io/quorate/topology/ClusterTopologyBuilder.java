@@ -241,7 +241,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds a listener. If not set, {@code CLIENT} on 9092 and {@code CONTROLLER} on 9093, both PLAINTEXT.
+     * Adds a listener. If not set, the listeners are {@code CLIENT} on 9092 and {@code CONTROLLER} on 9093, both PLAINTEXT.
      *
      * @param listener the listener
      * @return this builder
@@ -265,8 +265,8 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Sets how quickly the partitions of a dead broker get new leaders, through properties of every node. If not set, {@link
-     * LeaderFailover#USUAL}. Requires KRaft.
+     * Sets how quickly the partitions of a dead broker get new leaders. The choice sets properties on every node. If not set,
+     * {@link LeaderFailover#USUAL}. Requires KRaft.
      *
      * @param choice the failover speed
      * @return this builder
@@ -290,9 +290,9 @@ public final class ClusterTopologyBuilder {
     /**
      * Adds a property to every node. If not set, Kafka's default applies.
      *
-     * <p>{@link #build()} refuses a key of another release, and a near miss of one of Kafka's keys unless the release is newer than
-     * Quorate's data. Any other unknown key is accepted, and {@link ClusterTopology#check()} warns of it. If such a key holds a
-     * secret, its value must refer to a config provider.
+     * <p>{@link #build()} refuses a key that exists only in other Kafka releases. It also refuses a key that looks like a misspelled Kafka
+     * key, unless the declared release is newer than all releases that Quorate knows. Any other unknown key is accepted, and
+     * {@link ClusterTopology#check()} warns of it. If an unknown key holds a secret, its value must refer to a config provider.
      *
      * @param key a property of the release's brokers, or of a plugin
      * @param value its value

@@ -54,7 +54,7 @@ public record Durability(
      * Returns typical settings: internal topics replicated like other topics, no unclean leader election, no automatic topic creation.
      *
      * @param replicationFactor how many replicas a partition has
-     * @param minInSyncReplicas how many must have a record before it is acknowledged
+     * @param minInSyncReplicas how many replicas must have a record before it is acknowledged
      * @return the defaults
      */
     public static Durability of(int replicationFactor, int minInSyncReplicas) {

@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The failures that a cluster tolerates. Results are for the worst-case partition and choice of nodes, because a topic with enough
- * partitions has one with replicas on exactly those nodes. Replicas are assumed to be spread over racks as Kafka spreads them, as evenly as
- * rack sizes allow, and topics to use the topology's defaults.
+ * The failures that a cluster tolerates. Results describe the worst case: the worst choice of failed nodes, and the partition that they
+ * affect most. A topic with enough partitions will have a partition with replicas on exactly those nodes. The calculation assumes that
+ * topics use the topology's defaults, and that Kafka spreads replicas over racks as evenly as the rack sizes allow.
  *
  * <ol>
- *   <li>Writes with {@code acks=all} continue while each partition keeps {@code min.insync.replicas} of its replicas, and, once
- *       a broker is lost, while there is a quorum to elect leaders and shrink the ISR.
- *   <li>Acknowledged records survive the loss of all but one replica if the ISR was full, and of all but one of
- *       {@code min.insync.replicas} in any case.
+ *   <li>Writes with {@code acks=all} continue while each partition keeps {@code min.insync.replicas} of its replicas. If a broker is lost,
+ *       writes also need the controller quorum to elect leaders and shrink the ISR.
+ *   <li>If the ISR was full before the failure, acknowledged records survive as long as one replica remains. Whatever the size of the ISR,
+ *       they survive if fewer than {@code min.insync.replicas} replicas are lost.
  *   <li>The quorum is kept while more than half of the controllers are left.
  * </ol>
  */
@@ -152,15 +152,13 @@ public final class FailureTolerance {
     }
 
     /**
-     * Returns how many brokers may be lost with their disks while acknowledged records are safe, whatever the ISR was.
-     *
-     * @return 0 or more
+     * {@return how many brokers may be lost with their disks without losing acknowledged records, even if the ISR had shrunk; 0 or more}
      */
     public int brokersForData() {
         return most(count -> after(Losses.brokers(count)).data() == DataSafety.SAFE);
     }
 
-    /** {@return how many controllers may be lost; 0 or more} */
+    /** {@return how many controllers may be lost while the quorum keeps a majority; 0 or more} */
     public int controllersForQuorum() {
         return Math.max(0, (controllers - 1) / 2);
     }
@@ -187,11 +185,7 @@ public final class FailureTolerance {
                 + "." + racks;
     }
 
-    /**
-     * Returns the tolerance as a table for a runbook.
-     *
-     * @return lines of text, also valid Markdown
-     */
+    /** {@return the tolerance as a text table for a runbook; the table is also valid Markdown} */
     public String table() {
         StringBuilder text = new StringBuilder(
                 line("lost", "writes", "data safe without the lost disks", "quorum", "with one broker already down"));

@@ -6,15 +6,18 @@ import java.util.TreeMap;
 
 /**
  * How quickly the partitions of a failed broker get new leaders. The controller fences a broker after {@code broker.session.timeout.ms}
- * without a heartbeat, so with a shorter timeout, a broker that only pauses briefly also loses its leaderships sooner.
+ * without a heartbeat. A shorter timeout speeds up failover, but a broker that only pauses briefly also loses its leaderships sooner.
  */
 public enum LeaderFailover {
-    /** Kafka's default timeouts: new leaders after about 9 s, and about 11 s if the broker was the active controller as well. */
+    /**
+     * Uses Kafka's default timeouts. Partitions get new leaders after about 9 s, or after about 11 s if the broker was the active
+     * controller as well.
+     */
     USUAL,
     /**
-     * New leaders after about 2 s, and 3 to 4 s if the broker was the active controller as well. A broker that hangs for about 2 s or more,
-     * such as in a long garbage collection or while its virtual machine is moved, is fenced: it loses its leaderships and catches up
-     * afterwards.
+     * Partitions get new leaders after about 2 s, or after 3 to 4 s if the broker was the active controller as well. A broker that hangs
+     * for about 2 s or more, such as in a long garbage collection or while its virtual machine is moved, is fenced: it loses its
+     * leaderships and catches up afterwards.
      */
     FAST;
 

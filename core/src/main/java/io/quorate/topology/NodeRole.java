@@ -10,11 +10,7 @@ public enum NodeRole {
     /** Votes in the metadata quorum. */
     CONTROLLER;
 
-    /**
-     * Returns the role as Kafka spells it.
-     *
-     * @return {@code broker} or {@code controller}
-     */
+    /** {@return the role as Kafka spells it: {@code broker} or {@code controller}} */
     public String configValue() {
         return name().toLowerCase(Locale.ROOT);
     }

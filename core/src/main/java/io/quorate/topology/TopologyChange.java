@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A change of an existing cluster, from {@link ClusterTopology#changeFrom}: the topology from which to generate the new files,
- * and the steps in their order. It runs nothing: you start and stop nodes, and {@code Reassignments} and {@code Upgrades} do the
- * rest. Immutable and thread-safe.
+ * A planned change to an existing cluster, as returned by {@link ClusterTopology#changeFrom}. It holds the topology from which to generate
+ * the new files, and the ordered steps. This class executes no step: you start and stop nodes yourself, and run the other steps with
+ * {@code Reassignments} and {@code Upgrades}. Immutable and thread-safe.
  */
 public final class TopologyChange {
     /** What a step does. */
@@ -23,7 +23,10 @@ public final class TopologyChange {
         MAKE_QUORUM_DYNAMIC,
         /** Formats and starts the added nodes. */
         START,
-        /** Runs a durability plan, which adds voters and replicas. Its nodes are the controllers that do not vote yet. */
+        /**
+         * Adds quorum voters and partition replicas, by running a durability plan of {@code quorate-reassignment}. The nodes of this step
+         * are the controllers that do not vote yet.
+         */
         MAKE_DURABLE,
         /** Moves a share of the existing replicas to the added brokers. */
         FILL,
@@ -31,7 +34,7 @@ public final class TopologyChange {
         DECOMMISSION,
         /** Stops one retired node, unregisters it, and removes it from the quorum. */
         RETIRE,
-        /** Restarts the remaining nodes whose settings change, one at a time: {@code UpgradeRequest.restartFor(change)}. */
+        /** Restarts the remaining nodes whose settings change, one at a time. Run it with {@code UpgradeRequest.restartFor(change)}. */
         RESTART
     }
 
@@ -117,9 +120,9 @@ public final class TopologyChange {
 
     /**
      * Returns the topology after the change. Pass it to {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or
-     * {@code KubernetesManifests}. Its files cannot bootstrap a dynamic quorum.
+     * {@code KubernetesManifests}. The files generated from it cannot bootstrap a dynamic quorum.
      *
-     * @return the declared topology, with the racks and pods that the remaining nodes have
+     * @return the declared topology, in which the remaining nodes keep their current racks and pods
      */
     public ClusterTopology topology() {
         return topology;
@@ -131,7 +134,7 @@ public final class TopologyChange {
     }
 
     /**
-     * Returns the nodes of all steps with an action, such as those to start or to restart.
+     * Returns the nodes of all steps that have the given action, such as the nodes to start or to restart.
      *
      * @param action the action
      * @return their ids; empty if the change has no such step
@@ -143,11 +146,14 @@ public final class TopologyChange {
     }
 
     /**
-     * Returns the properties that the restart sets in a node's file. {@code UpgradeRequest.restartFor(change)} applies it.
+     * Returns the properties that the restart sets in a node's file. {@code UpgradeRequest.restartFor(change)} applies them.
      *
-     * <p>A key that has a dynamic value is left out. Brokers report neither secrets nor the settings of plugins, so those cause no restart,
-     * but a restart sets {@code super.users} and all that are declared as properties. A node whose settings cannot be read, such as a
-     * dedicated controller, gets the keys that change on the others, except for addresses and log dirs.
+     * <p>A key that has a dynamic value is left out. Brokers report neither secrets nor the settings of plugins, so a change to those
+     * settings alone causes no restart. If the node restarts for another reason, the result includes {@code super.users} and every secret
+     * or plugin setting that the topology declares as a property.
+     *
+     * <p>The settings of some nodes, such as dedicated controllers, cannot be read. For such a node, the result has the keys that change on
+     * the other nodes, except for addresses and log dirs.
      *
      * @param nodeId the node
      * @return the new values by key; empty if the node is not restarted
@@ -158,7 +164,7 @@ public final class TopologyChange {
     }
 
     /**
-     * Returns the properties that the restart removes from a node's file, because the topology does not declare it.
+     * Returns the properties that the restart removes from a node's file, because the topology does not declare them.
      *
      * @param nodeId the node
      * @return the keys; empty if the node is not restarted
@@ -168,7 +174,7 @@ public final class TopologyChange {
                 edits.getOrDefault(nodeId, NodeEdits.NONE).unset());
     }
 
-    /** {@return what to check before the first step, such as settings of a running node that its new file lacks} */
+    /** {@return the warnings to review before the first step, such as settings of a running node that its new file lacks} */
     public List<String> warnings() {
         return warnings;
     }

@@ -90,11 +90,7 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
         return new TopologyComparison(topology, live).compare();
     }
 
-    /**
-     * Returns whether the cluster was read completely and matches the topology.
-     *
-     * @return whether there is neither a difference nor a gap
-     */
+    /** {@return whether the cluster was read completely and matches the topology, so that there is neither a difference nor a gap} */
     public boolean isEmpty() {
         return differences.isEmpty() && gaps.isEmpty();
     }

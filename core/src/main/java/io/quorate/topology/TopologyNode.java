@@ -72,7 +72,7 @@ public final class TopologyNode {
         return new Builder(nodeId, EnumSet.allOf(NodeRole.class));
     }
 
-    /** {@return its id} */
+    /** {@return the node id} */
     public int nodeId() {
         return nodeId;
     }
@@ -128,7 +128,7 @@ public final class TopologyNode {
         return bindAddress;
     }
 
-    /** {@return its log dirs} */
+    /** {@return the node's log dirs} */
     public List<String> logDirs() {
         return logDirs;
     }
@@ -139,7 +139,7 @@ public final class TopologyNode {
     }
 
     /**
-     * Returns the id of its metadata log dir.
+     * Returns the id of the node's metadata log dir.
      *
      * @return the id with which the initial voters of a dynamic quorum are formatted, or empty
      */
@@ -297,8 +297,8 @@ public final class TopologyNode {
         }
 
         /**
-         * Sets the id of its metadata log dir, which the initial voters of a dynamic quorum need. If not set, the topology derives one from
-         * the cluster id and the node id.
+         * Sets the id of the node's metadata log dir, which the initial voters of a dynamic quorum need. If not set, the topology derives
+         * one from the cluster id and the node id.
          *
          * @param id the id
          * @return this builder

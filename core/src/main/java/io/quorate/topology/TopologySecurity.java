@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The security settings of listeners. They contain no secrets: each secret is a file in a directory on each node, as Kubernetes and Docker
- * mount them; {@code server.properties} refers to them through Kafka's {@code DirectoryConfigProvider}.
+ * The security settings of listeners. They contain no secrets: each secret is a file in a directory on each node, which is how Kubernetes
+ * and Docker mount secrets. The {@code server.properties} refers to these files through Kafka's {@code DirectoryConfigProvider}.
  *
  * <p>The files are {@code keystore.p12}, {@code truststore.p12}, {@code store-password}, and, if the inter-broker listener uses SASL,
  * {@code user-password}. Password files must not end with a line break.

@@ -1,6 +1,6 @@
 /**
- * Describes a cluster: {@link io.quorate.topology.ClusterTopology} has its nodes, roles, racks, listeners, quorum and durability; reports
- * its failure tolerance and risks; and compares it with a running cluster.
+ * Describes a cluster: {@link io.quorate.topology.ClusterTopology} declares the nodes, roles, racks, listeners, quorum and durability
+ * settings. A topology can report its failure tolerance and risks, and can be compared with a running cluster.
  */
 @CheckReturnValue
 @NullMarked

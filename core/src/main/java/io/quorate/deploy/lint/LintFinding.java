@@ -34,11 +34,7 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
         }
     }
 
-    /**
-     * Returns the finding on one line.
-     *
-     * @return place, severity, rule, what breaks, the fix
-     */
+    /** {@return one line with the place, the severity, the rule, the consequence and the fix} */
     public String describe() {
         return place + ": " + severity + " " + rule + ": " + breaks + ". " + fix + (fix.endsWith("?") ? "" : ".");
     }

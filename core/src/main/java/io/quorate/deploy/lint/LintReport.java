@@ -99,11 +99,7 @@ public record LintReport(
         return unknown.isEmpty() ? Stream.of() : Stream.of("unknown: " + Text.list(unknown));
     }
 
-    /**
-     * Returns the report as JSON: {@code findings}, {@code unreadable}, {@code nodes}, {@code unknown}.
-     *
-     * @return one document
-     */
+    /** {@return the report as a JSON object with {@code findings}, {@code unreadable}, {@code nodes} and {@code unknown}} */
     public String toJson() {
         return LintJson.write(this);
     }

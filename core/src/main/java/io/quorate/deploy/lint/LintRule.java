@@ -11,7 +11,7 @@ public enum LintRule {
     K01("Pods do not get unique, numeric node ids"),
     /** A variable is not defined where it is used. */
     K02("A variable is not defined where it is used"),
-    /** The cluster id is missing, a sample, or not the same everywhere. */
+    /** The cluster id is missing, is copied from an example, or differs between nodes. */
     K03("The cluster id is missing, a sample, or differs between nodes"),
     /** Required settings are missing, for example because environment variables replace the image's whole configuration. */
     K04("Required settings are missing, for example because variables replace the image's defaults"),
@@ -21,7 +21,7 @@ public enum LintRule {
     K06("The image cannot format storage for a dynamic quorum"),
     /** Both static voters and controller bootstrap servers are set. */
     K07("Both static voters and controller bootstrap servers are set"),
-    /** Too few controllers, an even number, or all in one zone. */
+    /** There are too few controllers, their number is even, or they are all in one zone. */
     K08("Too few controllers, an even number, or all in one zone"),
     /** An advertised address is wrong. */
     K09("An advertised address is wrong"),
@@ -43,7 +43,7 @@ public enum LintRule {
     K17("Records are not on persistent storage"),
     /** Pods have no persistent volume of their own. */
     K18("Pods have no persistent volume of their own"),
-    /** A probe harms the broker that it watches. */
+    /** A Kubernetes probe harms the broker, for example by killing it during log recovery. */
     K19("A probe harms the broker that it checks"),
     /** Pods cannot discover each other at startup. */
     K20("Pods cannot find each other at startup"),
@@ -59,7 +59,7 @@ public enum LintRule {
     K25("The settings do not match the image"),
     /** Brokers are killed before they have shut down. */
     K26("Brokers are killed before they have shut down"),
-    /** A secret or an open listener is exposed. */
+    /** A secret or an unencrypted listener is exposed. */
     K27("A secret or an unprotected listener is exposed"),
     /** Compose services conflict or are misconfigured. */
     K28("Compose services conflict or are misconfigured"),

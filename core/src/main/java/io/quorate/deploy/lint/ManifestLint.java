@@ -26,14 +26,16 @@ import java.util.OptionalInt;
  *       is then not clean.
  * </ol>
  *
- * <p>Services of one Compose file that name different controllers or ZooKeepers are separate clusters. If each has fewer brokers than its
- * replication factor, they were probably meant to be one, which is an error.
+ * <p>Services of one Compose file that name different controllers or ZooKeepers are separate clusters. If each of these clusters has fewer
+ * brokers than its replication factor, they were probably meant to form one cluster, and the lint reports an error.
  *
- * <p>Ports and machines are checked only as far as the files prove a mistake. K05 reports a voter's port that is not in
- * its Service only for a Service that is in the files and not headless. K09 reports an unpublished port of a listener
- * that is advertised as {@code localhost} if the cluster publishes some listener and the broker has no other that works
- * from the host; not with host networking, for ports from variables, or if another service publishes the port. Several
- * voters on one machine in a properties file are only a warning (K08), because that is usual for development.
+ * <p>The lint reports a problem with ports or machines only if the files prove the mistake. K05 reports that a voter's port is missing from
+ * its Kubernetes Service only if that Service is in the files and is not headless. If a properties file puts several voters on one machine,
+ * K08 reports only a warning, because that layout is usual for development.
+ *
+ * <p>K09 reports a listener that is advertised as {@code localhost} on a port that Compose does not publish. The rule applies only if the
+ * cluster publishes at least one listener and the broker has no other listener that is reachable from the host. It does not apply if the
+ * broker uses host networking, if its ports come from variables, or if another service publishes the port.
  */
 public final class ManifestLint {
     /** Some editors put it before a text, and some readers leave it there. */

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A transaction that is open in a partition. Consumers with {@code isolation.level=read_committed} get nothing after its first record
- * until it ends.
+ * A transaction that is open in a partition. Consumers with {@code isolation.level=read_committed} cannot read past the start of the
+ * transaction until the transaction ends.
  *
  * @param partition the partition
  * @param writer the producer that started the transaction
@@ -40,9 +40,12 @@ public record OpenTransaction(
 
     /** The state of a transaction according to its coordinator. */
     public enum Standing {
-        /** Open on the coordinator too: the producer can end it, or the coordinator aborts it after {@code transaction.timeout.ms}. */
+        /**
+         * The coordinator also considers the transaction open. The producer can end it, or the coordinator aborts it after
+         * {@code transaction.timeout.ms}.
+         */
         ONGOING,
-        /** Open in the partition but not on the coordinator, so it will never complete. */
+        /** The transaction is open in the partition but not on the coordinator, so it will never complete. */
         HANGING,
         /** Not every coordinator answered, or the principal may not describe every transactional id. */
         UNKNOWN

@@ -32,23 +32,27 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds long-running and hanging transactions. It changes nothing in the cluster; {@link TransactionChanges} does.
+ * Finds long-running and hanging transactions. It changes nothing in the cluster; use {@link TransactionChanges} to abort transactions.
  *
  * <ol>
  *   <li>An open transaction holds the last stable offset below the high watermark. Both offsets are fetched for all partitions, at most
  *       1000 per request, and only partitions where they differ are examined further.
- *   <li>Their leaders report the producers with open transactions, which are then checked against the transaction coordinators.
- *   <li>Groups are read only if such a transaction is found.
+ *   <li>The leaders of those partitions report the producers that have open transactions. Each transaction is then looked up on the
+ *       transaction coordinators.
+ *   <li>Consumer groups are read only if a long-running or hanging transaction is found.
  * </ol>
  *
- * <p>Needs Kafka 3.0, {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without the last, a transaction that no
- * coordinator lists is {@code UNKNOWN}, not hanging. Unless {@link Builder#openFor} is set, a missing ACL leaves no gap while record
- * timestamps show that the open transactions are too young to be reported.
+ * <p>Needs Kafka 3.0, {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without that {@code DESCRIBE} permission,
+ * a transaction that no coordinator lists is {@code UNKNOWN}, not hanging. A missing ACL is normally reported as a gap. The gap is omitted
+ * if {@link Builder#openFor} is not set and record timestamps show that the open transactions are too recent to be reported.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class OpenTransactions {
-    /** The default age threshold: exceeds the default {@code transaction.max.timeout.ms} (15 min) plus the 10 s expiry check. */
+    /**
+     * The default age threshold, 16 min. It exceeds the default {@code transaction.max.timeout.ms} (15 min) plus the 10 s between the
+     * coordinator's checks for expired transactions.
+     */
     public static final Duration LONGER_THAN_ALLOWED = Duration.ofMinutes(16);
 
     private final AdminCalls calls;
@@ -213,7 +217,7 @@ public final class OpenTransactions {
          * Reports every transaction that has been open for this long, including healthy ones. If not set, a transaction must be older
          * than {@link #LONGER_THAN_ALLOWED}, and an {@code ONGOING} one must also be a minute past its own {@code transaction.timeout.ms}.
          *
-         * <p>The age of a hanging transaction is that of its last record's timestamp.
+         * <p>The age of a hanging transaction is measured from the timestamp of its last record.
          *
          * @param least more than zero
          * @return this builder
@@ -226,7 +230,8 @@ public final class OpenTransactions {
         }
 
         /**
-         * Sets the topics to check. The default is all, including {@code __consumer_offsets}, where transactional groups can be blocked.
+         * Sets the topics to check. The default is all topics. That includes {@code __consumer_offsets}, where an open transaction can
+         * block groups that commit their offsets in transactions.
          *
          * @param wanted tests a topic name
          * @return this builder
@@ -247,11 +252,7 @@ public final class OpenTransactions {
             return this;
         }
 
-        /**
-         * Returns the reader.
-         *
-         * @return the reader
-         */
+        /** {@return the reader} */
         public OpenTransactions build() {
             return new OpenTransactions(this);
         }

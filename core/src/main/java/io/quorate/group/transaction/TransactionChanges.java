@@ -35,8 +35,8 @@ import org.apache.kafka.common.KafkaException;
  * transactions.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>Needs Kafka 3.0, {@code CLUSTER_ACTION} on the cluster for hanging transactions, and {@code WRITE} on the transactional id for others.
- * Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Needs Kafka 3.0. Aborting a hanging transaction needs {@code CLUSTER_ACTION} on the cluster. Aborting any other transaction needs
+ * {@code WRITE} on its transactional id. Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TransactionChanges {
     private final AdminCalls calls;
@@ -79,8 +79,9 @@ public final class TransactionChanges {
     }
 
     /**
-     * Like {@link #plan}, but also aborts transactions whose standing is {@code UNKNOWN}, for a coordinator that is lost for good. If
-     * it had decided to commit one, that transaction ends up committed in some partitions and aborted in others.
+     * Like {@link #plan}, but also aborts transactions whose standing is {@code UNKNOWN}. Use it if a coordinator is permanently lost. If
+     * that coordinator had already decided to commit a transaction, that transaction ends up committed in some partitions and aborted in
+     * others.
      *
      * @param chosen the transactions to end
      * @return the plan

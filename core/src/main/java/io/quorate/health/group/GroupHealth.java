@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * @param lag the total lag; empty if the committed offsets could not be read
  * @param maxLag the largest partition lag, in offsets; empty if no lag is known, or if some are unknown and all others are 0
  * @param behind the age of the oldest unconsumed record; empty in the same cases as {@code maxLag}
- * @param members the number of members; empty if it could not be described
+ * @param members the number of members; empty if the group could not be described
  */
 public record GroupHealth(
         String groupId,

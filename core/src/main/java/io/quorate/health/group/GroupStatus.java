@@ -2,31 +2,31 @@
 package io.quorate.health.group;
 
 /**
- * Whether a consumer group keeps up, judged by consecutive polls. It needs no lag threshold, which would differ for every group.
+ * Whether a consumer group keeps up, judged by consecutive polls. The status needs no lag threshold, which would differ for every group.
  *
- * <p>Stream processors often have no members and commit at checkpoints. Once a group has committed without members, it
- * is stopped or stalled only when a commit is overdue: 30 polls after the first one, then after twice its longest
- * interval and at least 10 polls. A forward reset looks like such a commit.
+ * <p>Stream processors often have no members and commit at checkpoints. Once a group has committed without members, it counts as stopped or
+ * stalled only when its next commit is overdue. The second commit is overdue 30 polls after the first. A later commit is overdue after
+ * twice the longest observed interval between commits, but no sooner than after 10 polls. A reset that moves the offsets forward is
+ * indistinguishable from a commit without members.
  */
 public enum GroupStatus {
     /** The group has no lag, or its lag is decreasing. */
     OK,
-    /** The group is consuming, but its lag on some partition never decreased during the window. */
+    /** The group is consuming, but its lag on some partition never decreased during the last ten polls. */
     LAGGING,
     /** The group has members, but its committed offset is not advancing on a partition with lag. */
     STALLED,
-    /** The group has lag and no members; if it has been seen to commit without members, its next commit is overdue. */
+    /**
+     * The group has lag and no members. A group that is known to commit without members gets this status only when its next commit is
+     * overdue.
+     */
     STOPPED,
     /** The group's committed offset moved backwards, and the group has not caught up since. */
     REWOUND,
     /** There is not enough data: too few polls so far, no committed offset, or a failed read. */
     UNKNOWN;
 
-    /**
-     * Returns whether the status needs an operator's attention.
-     *
-     * @return {@code true} for {@link #STALLED}, {@link #STOPPED} and {@link #REWOUND}
-     */
+    /** {@return whether the status needs an operator's attention: {@link #STALLED}, {@link #STOPPED} or {@link #REWOUND}} */
     public boolean isAlarming() {
         return this == STALLED || this == STOPPED || this == REWOUND;
     }

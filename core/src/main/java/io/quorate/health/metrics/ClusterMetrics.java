@@ -23,16 +23,17 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>A scrape reads all values from the latest snapshot, and never queries the cluster.
- *   <li>An unknown value is NaN or has no series, and {@code kafka_health_status} says so; it is never 0. If no quorum confirms the
- *       brokers' metadata, problems are still reported, but healthy values count as unknown.
+ *   <li>An unknown value is never reported as 0. It is NaN or has no series, and {@code kafka_health_status} shows that data is missing. If
+ *       the metadata quorum is unreadable or has no leader, the brokers' metadata may be stale. Problems are then still reported, but
+ *       healthy values are reported as unknown.
  *   <li>The number of series is bounded. A topic has its own series only while it has a problem; {@code topic="__total__"} covers all
  *       topics. Series dropped by a limit are counted in {@code kafka_health_series_left_out}. Meters of topics, groups and brokers that no
  *       longer exist are removed.
  * </ul>
  *
- * <p>Alert rules and a dashboard for these names are {@code io/quorate/health/quorate-alerts.yml} and {@code
- * quorate-dashboard.json} on the class path; {@code io.quorate.deploy.PrometheusRules} and {@code GrafanaDashboard} render
- * them for one cluster. Needs {@code io.micrometer:micrometer-core}, which is an optional dependency. Thread-safe.
+ * <p>Alert rules and a dashboard for these meters are in {@code io/quorate/health/quorate-alerts.yml} and {@code quorate-dashboard.json} on
+ * the class path; {@code io.quorate.deploy.PrometheusRules} and {@code GrafanaDashboard} render them for one cluster. Needs
+ * {@code io.micrometer:micrometer-core}, which is an optional dependency. Thread-safe.
  */
 public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private static final Duration BLIND_AFTER = Duration.ofMinutes(1);
@@ -88,7 +89,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
      * Registers the meters. It may be called for several registries.
      *
      * @param registry the registry to add the meters to
-     * @throws IllegalStateException if they are in that registry already, or if this is closed
+     * @throws IllegalStateException if the meters are already in that registry, or if this instance is closed
      */
     @Override
     public void bindTo(MeterRegistry registry) {
@@ -184,9 +185,10 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many groups have series of their own. Those that these metrics saw with members or reading in the last
-         * 24 hours come first; then the order is: alarming, most recently in use, largest lag. So a group that stopped before
-         * the monitor started comes after all running ones. If not set, 500.
+         * Sets how many groups have series of their own. Groups that were seen in use in the last 24 hours have priority. A group is in use
+         * if it has members or is consuming. Ties go first to groups with an alarming status (stalled, stopped or rewound), then to the
+         * most recently used group, then to the largest lag. A group that stopped before the monitor started therefore ranks below all
+         * running groups. If not set, the limit is 500.
          *
          * @param groups 0 or more
          * @return this builder
@@ -197,7 +199,8 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many partitions have their own ISR change counters, allocated in order of first change. The default is 1000.
+         * Sets how many partitions have their own ISR change counters. Partitions get counters in the order in which their ISRs first
+         * change. The default is 1000.
          *
          * @param partitions 0 or more
          * @return this builder

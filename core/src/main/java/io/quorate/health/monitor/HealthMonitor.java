@@ -31,21 +31,24 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The last snapshot, liveness and readiness are available without blocking, whatever the state of the cluster.
- *   <li>Unknown never counts as healthy: a snapshot lists what could not be read, and readiness fails if it is too old.
- *   <li>It survives a full outage. After three polls without a response it backs off, retries with one cheap request, and creates
- *       a new client if the old one does not recover. While every bootstrap address refuses connections it has no client,
- *       so that Kafka logs nothing. Every poll tests those addresses, so the first one after the outage reads the cluster.
- *       After a rejected login or certificate, it waits up to six intervals between attempts.
- *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot has the age of
- *       each section.
+ *   <li>Unknown state never counts as healthy. A snapshot lists the data that could not be read, and the readiness check fails if the
+ *       snapshot is too old.
+ *   <li>The monitor survives a full outage. After three polls without a response it backs off, retries with one cheap request, and creates
+ *       a new client if the old one does not recover. While every bootstrap address refuses connections, the monitor keeps no client open,
+ *       so that kafka-clients logs nothing. Every poll tests those addresses, so the first poll after the outage reads the cluster. After a
+ *       rejected login or certificate, the monitor waits up to six poll intervals between attempts.
+ *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot reports how old each part
+ *       of its data is.
  * </ol>
  *
- * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Log dirs, and whether topics are
- * hidden, are read every {@code logDirInterval}. Configs, features, transactions and tiered storage are read every
- * {@code configInterval}; the last two also at once after a failure or a warning, backing off to
- * {@code logDirInterval}. A monitor of named topics reads neither of the two, but reads at every poll its permissions
- * on those topics, and the configs of a topic with a replica out of sync. Permissions on groups and transactional ids
- * are not checked.
+ * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Every {@code logDirInterval}, the monitor reads the log
+ * dirs and checks whether ACLs hide any topics. Every {@code configInterval}, it reads configs, features, open transactions and the upload
+ * progress of tiered storage. If a read of transactions or tiered storage fails or finds a problem, that read is repeated at the next poll.
+ * While the problem lasts, the pause between these reads grows up to {@code logDirInterval}.
+ *
+ * <p>A monitor that is limited to {@linkplain HealthMonitorBuilder#topics named topics} reads neither transactions nor tiered storage. At
+ * every poll, it reads the principal's permissions on the named topics. It also rereads the configs of each named topic that has an
+ * out-of-sync replica. Permissions on groups and transactional ids are not checked.
  *
  * <p>Thread-safe.
  */
@@ -89,8 +92,8 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * Returns a builder.
      *
-     * @param adminConfigs how to reach the cluster, as for {@code Admin.create}; timeouts that it does not state
-     *     follow from {@link HealthMonitorBuilder#callTimeout}
+     * @param adminConfigs how to reach the cluster, as for {@code Admin.create}; timeouts that these configs do not set are derived from
+     *     {@link HealthMonitorBuilder#callTimeout}
      * @return the builder
      */
     public static HealthMonitorBuilder builder(Map<String, Object> adminConfigs) {
@@ -105,7 +108,7 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * Returns the last snapshot. Never waits.
      *
-     * @return the snapshot; empty until the first poll has finished. Slow polls make it old: see {@link #age}
+     * @return the snapshot; empty until the first poll has finished. If polls are slow, the snapshot may be old; see {@link #age}
      */
     public Optional<HealthSnapshot> latest() {
         return Optional.ofNullable(latest).map(Latest::snapshot);
@@ -149,9 +152,8 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * Returns whether the cluster can be used, for a readiness endpoint. Never waits.
      *
-     * @return not ok if there is no snapshot, if the last is older than three intervals, if {@link
-     *     HealthMonitorBuilder#readyWhile} rejects it, or if
-     *     {@link #topicReadiness()} is {@code DOWN}
+     * @return not ok if there is no snapshot, if the last snapshot is older than three poll intervals, if
+     *     {@link HealthMonitorBuilder#readyWhile} rejects it, or if {@link #topicReadiness()} is {@code DOWN}
      */
     public ProbeAnswer readiness() {
         Latest last = latest;
@@ -178,12 +180,12 @@ public final class HealthMonitor implements AutoCloseable {
      * Returns whether the topics of {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}.
      * Never waits.
      *
-     * <p>It is {@code UNKNOWN} before the first poll, and {@code DOWN} if the cluster is unreachable, the last snapshot is older than three
-     * intervals, or the monitor is closed.
+     * <p>The status is {@code UNKNOWN} before the first poll, and {@code DOWN} if the cluster is unreachable, the last snapshot is older
+     * than three poll intervals, or the monitor is closed.
      *
-     * <p>Where the cluster reports authorized operations (Kafka 2.3), they count too. A topic is {@code DOWN} if the principal had READ or
-     * WRITE at an earlier poll and has neither now. It is {@code UNKNOWN} if the principal lost one and kept the other, or never
-     * had either:
+     * <p>If the cluster reports authorized operations (since Kafka 2.3), the principal's permissions also affect the status. A topic is
+     * {@code DOWN} if the principal had READ or WRITE at an earlier poll and has neither now. A topic is {@code UNKNOWN} if the principal
+     * lost one of the two permissions and kept the other. It is also {@code UNKNOWN} if the principal never had either permission, because
      * the application's clients may use another principal.
      *
      * @return empty if the monitor was built without topics

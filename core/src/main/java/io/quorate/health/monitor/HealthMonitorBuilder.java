@@ -113,8 +113,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets the health policy. The default is {@link HealthPolicy#defaults}; with {@link #topics}, it ignores the sections that
-     * are not read.
+     * Sets the health policy. The default is {@link HealthPolicy#defaults}. If {@link #topics} is set, the default policy ignores the
+     * sections that are not read.
      *
      * @param rules the policy
      * @return this builder
@@ -136,14 +136,14 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Limits the monitor to the topics that an application needs. Of the cluster, it then reads the brokers and these topics. A
-     * custom {@link #policy} must ignore the other sections. By default, the whole cluster is monitored.
+     * Limits the monitor to the topics that an application needs. The cluster state that the monitor reads then contains only the brokers
+     * and these topics. A custom {@link #policy} must ignore the other sections of the state. By default, the whole cluster is monitored.
      *
      * <p>This does not limit the consumer groups: each poll still reads every group, and the end offsets of its topics. On a shared
      * cluster, add {@link #withoutGroups()} or {@link #groups}.
      *
-     * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. They may be created just after the monitor starts, so
-     * while they are still {@code DOWN}, the first 30 pauses between polls last at most a second.
+     * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. An application may create them just after the monitor starts.
+     * While the topics are still {@code DOWN}, the monitor therefore pauses at most a second between polls, for the first 30 pauses.
      *
      * @param names the topics; the monitor is not ready while one of them is missing
      * @return this builder
@@ -154,8 +154,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
-     * are known to be hidden. If not set, health reports the topic list as unverified.
+     * Acknowledges that the principal may describe every topic. Use it on clusters where the monitor cannot verify this permission. It has
+     * no effect if topics are known to be hidden. If not set, the health check reports the topic list as unverified.
      *
      * @return this builder
      */
@@ -176,8 +176,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets which groups read with {@code isolation.level=read_committed}, which the brokers do not know: their lag ends where
-     * the oldest open transaction begins. The default is none.
+     * Sets which groups read with {@code isolation.level=read_committed}. Brokers do not know a group's isolation level. The lag of these
+     * groups is measured to the last stable offset, where the oldest open transaction begins. The default is none.
      *
      * @param which tests a group id
      * @return this builder

@@ -6,7 +6,7 @@ package io.quorate.health.monitor;
  *
  * @param looks the number of polls, including those without a response
  * @param unanswered the number of polls to which no broker responded
- * @param skipped the number of times that only the bootstrap servers were tested, after several consecutive polls without a response
+ * @param skipped the number of polls that only tested the bootstrap servers, because several consecutive earlier polls got no response
  * @param newClients the number of times that the client was recreated
  * @param listenerFailures how many exceptions listeners have thrown
  */

@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
  * Writes one record through each broker with {@code acks=all}, reads it back, and measures both latencies. This detects a broker that is
  * registered but hung, which metadata does not show.
  *
- * <p>The topic has a partition for each broker, which that broker normally leads; only {@link #prepareTopic} creates it. Records have 8
- * bytes and are deleted after 10 minutes, so one probe per second stays below 100 kB for each broker and replica, in at most two segments
- * of 1 MiB.
+ * <p>The probe topic has one partition for each broker, and that broker normally leads the partition. Only {@link #prepareTopic} creates
+ * the topic. Each record has 8 bytes and is deleted after 10 minutes. At one probe per second, each replica of a partition therefore holds
+ * less than 100 kB, in at most two segments of 1 MiB.
  *
- * <p>Thread-safe: one run at a time.
+ * <p>Thread-safe: concurrent runs execute one at a time.
  */
 public final class BrokerProbe implements AutoCloseable {
     private final Map<String, Object> configs;
@@ -281,11 +281,7 @@ public final class BrokerProbe implements AutoCloseable {
             return this;
         }
 
-        /**
-         * Returns the probe. It connects when it is run.
-         *
-         * @return the probe
-         */
+        /** {@return the probe, which does not connect until it is run} */
         public BrokerProbe build() {
             return new BrokerProbe(this);
         }
