@@ -303,10 +303,7 @@ class GrowthGuideIT {
     }
 
     private String sample(String words) {
-        return guide.blocks("java").stream()
-                .filter(block -> block.contains(words))
-                .findFirst()
-                .orElseThrow();
+        return guide.block("java", words);
     }
 
     /** Runs samples on loopback, and returns what they added to {@code results}. */

@@ -41,6 +41,14 @@ record Guide(String text) {
                 .toList();
     }
 
+    /** Returns the first code block of a language that contains these words. */
+    String block(String language, String words) {
+        return blocks(language).stream()
+                .filter(block -> block.contains(words))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /**
      * Runs statements, and returns what they printed. A test that calls this must be {@code @Isolated}.
      *

@@ -38,7 +38,7 @@ final class LocalKafka {
     private LocalKafka() {}
 
     /** With the jar of {@code kafka-jmx.sh}. */
-    static List<Path> jars(KafkaVersion version) {
+    private static List<Path> jars(KafkaVersion version) {
         Path tools = Path.of(JmxTool.class
                 .getProtectionDomain()
                 .getCodeSource()

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * A {@code systemctl} that shows the properties that a test sets, and records other calls. A waiting shell with the name
- * {@code java} stands for the broker. {@link SystemdIT} has real units.
+ * {@code java} stands for the broker. {@code HostsIT} has real units.
  */
 final class StandInUnit implements AutoCloseable {
     private final Path root;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.upgrade.lifecycle;
+package io.quorate.examples.guides;
 
 import java.io.IOException;
 import java.io.InputStream;
