@@ -116,7 +116,7 @@ final class HostsStory {
             restartTheFirstNode(grow());
             planWithoutSudo();
             UpgradePlan plan = upgrades.plan(KafkaVersion.of(NEW));
-            System.err.println(plan.describe());
+            assertThat(plan.describe()).contains("java PASSED", "clients PASSED", "hosts PASSED");
             upgradeToAReleaseThatCannotStart(plan);
             upgradeAndRollBack(plan);
             workload.awaitTraffic(Await.LIMIT);
@@ -149,7 +149,7 @@ final class HostsStory {
     private static void start(Guide guide, int id, String settings, String format) {
         Operator.write(id, "/etc/kafka/server.properties", settings);
         Operator.write(id, "/etc/kafka/format.sh", format);
-        on(id, "cd /etc/kafka; sudo -u kafka KAFKA_HOME=/opt/kafka sh format.sh; systemctl start kafka");
+        on(id, "cd /etc/kafka; KAFKA_HOME=/opt/kafka; " + guide.block("sh", "format.sh"));
         on(id, "systemctl start connect exporter");
     }
 
@@ -207,16 +207,14 @@ final class HostsStory {
     private void planWithoutSudo() {
         UpgradePlan plan = Upgrades.of(quorate, CommandLifecycle.overSsh(HOSTS), new MemoryUpgradeJournal())
                 .plan(UpgradeRequest.restart().build());
-        System.err.println(plan.describe());
         assertThat(plan.isExecutable()).isFalse();
-        assertThat(plan.describe()).contains("sudo");
+        assertThat(plan.describe()).contains("hosts FAILED", "sudo()");
     }
 
     private void upgradeToAReleaseThatCannotStart(UpgradePlan plan) throws Exception {
         String script = "/opt/kafka_2.13-" + NEW + "/bin/kafka-server-start.sh";
         HOSTS.keySet().forEach(id -> on(id, "sed -i s/UseSerialGC/UseNoSuchGC/ " + script));
         String result = upgrades.start(plan).await(RUN).describe();
-        System.err.println(result);
 
         assertThat(result).contains("BLOCKED", "Unrecognized VM option 'UseNoSuchGC'");
         assertEverythingRuns(OLD);
