@@ -55,7 +55,7 @@ class HostsIT {
         for (String part : List.of("bin/java", "conf", "lib", "release")) {
             try (Stream<Path> all = Files.walk(JAVA_HOME.resolve(part), FileVisitOption.FOLLOW_LINKS)) {
                 for (Path file : all.filter(Files::isRegularFile).toList()) {
-                    copy(file, "opt/jre/" + JAVA_HOME.relativize(file));
+                    copy(file, "opt/java/" + JAVA_HOME.relativize(file));
                 }
             }
         }
