@@ -37,7 +37,7 @@ public final class OffsetsCsv {
      *
      * @param file the file
      * @param groupId the group
-     * @return the target of its reset
+     * @return the offsets to reset the group to
      * @throws IOException if the file cannot be read
      * @throws IllegalArgumentException if a line is malformed, a partition is listed twice, or the file has nothing for the group
      */

@@ -86,7 +86,7 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String consumerImpact() {
-            return internal > 0
+            return partitions.stream().anyMatch(partition -> partition.topic().equals("__consumer_offsets"))
                     ? "Blocked whenever that broker is down, as are the groups that it coordinates."
                     : "Blocked whenever that broker is down.";
         }

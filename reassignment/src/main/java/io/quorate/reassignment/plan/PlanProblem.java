@@ -99,7 +99,7 @@ public sealed interface PlanProblem extends Finding {
     }
 
     /**
-     * A limit of the request or of the disks leaves no room.
+     * Replicas cannot be placed without exceeding the free disk space or a limit set in the request.
      *
      * @param broker the broker that is full, or -1 if all are
      * @param reason which limit, with values, and what to do

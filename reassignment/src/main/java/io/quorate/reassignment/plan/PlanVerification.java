@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The result of checking a plan with code that is independent of the planner.
  *
- * @param findings the errors in the plan, each with the values involved; empty if all figures and rules hold
+ * @param findings the errors in the plan, each with the values involved; empty if its figures are correct and it violates no rule
  * @param drift the changes in the cluster since the plan was made; empty if there are none
  * @param recomputed the recounted moves and bytes, with lower bounds derived from the brokers in {@link MovementBound#cut()}
  */

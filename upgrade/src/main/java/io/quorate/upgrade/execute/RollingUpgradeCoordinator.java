@@ -325,8 +325,8 @@ public final class RollingUpgradeCoordinator {
 
         /**
          * Sets how long the first node of each role runs before the others are restarted. By default, a restart or an upgrade to a patch
-         * release does not wait. A change to any other release waits until records have been written through the node, for at most 1 min. A
-         * change of protocol waits for 1 min.
+         * release does not wait. For any other version change, the run waits up to 1 min for records to be written to the restarted node.
+         * After a protocol change, it waits for 1 min.
          *
          * @param value zero or a positive duration
          * @return this builder
