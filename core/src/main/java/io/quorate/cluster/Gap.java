@@ -82,7 +82,7 @@ public record Gap(String subject, Kind kind, String cause) {
      * Returns whether reading the data requires a newer kafka-clients. The difference matters: if the cluster lacks a feature, there is no
      * data to miss. If only the client is too old, the cluster may hold data that was not read.
      *
-     * @return {@code true} for gaps {@linkplain #ofOldClient of an old client}, even if they were read from a backup
+     * @return {@code true} if {@linkplain #ofOldClient an outdated kafka-clients} caused this gap, even if it was loaded from a backup
      */
     public boolean needsNewerClient() {
         return kind == Kind.UNSUPPORTED && cause.startsWith(NEEDS_CLIENT);

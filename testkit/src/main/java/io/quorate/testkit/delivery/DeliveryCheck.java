@@ -328,8 +328,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}. Hooks
-     * leave executors, buffers and caches alive, so the run does not pass {@link DeliveryReport#assertConclusive}. Prefer
+     * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}. Unlike a
+     * crash, these hooks preserve in-memory state such as buffers and caches, so {@link DeliveryReport#assertConclusive} fails. Prefer
      * {@link #application}. If the input reports offsets, as {@link #inputTopic} does, the report says whether the application committed
      * offsets before their items reached the output. Such a commit is a bug, unless the application has stored the items, for example in an
      * outbox.
