@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
+import io.quorate.internal.Tiering;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -86,7 +87,10 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String consumerImpact() {
-            return partitions.stream().anyMatch(partition -> partition.topic().equals("__consumer_offsets"))
+            return internal
+                            > partitions.stream()
+                                    .filter(partition -> partition.topic().equals(Tiering.METADATA_TOPIC))
+                                    .count()
                     ? "Blocked whenever that broker is down, as are the groups that it coordinates."
                     : "Blocked whenever that broker is down.";
         }

@@ -132,4 +132,11 @@ class PlacementHealthTest {
     private static List<String> ids(ClusterState state, @Nullable String... racks) {
         return Seen.check(state.toBuilder().brokers(Seen.racks(racks))).findingIds();
     }
+
+    @Test
+    void theMetadataOfTieredStorageCoordinatesNoGroups() {
+        var finding = new PlacementFinding.SingleReplica(List.of(new TopicPartition("__remote_log_metadata", 0)), 1);
+
+        assertThat(finding.consumerImpact()).doesNotContain("groups");
+    }
 }
