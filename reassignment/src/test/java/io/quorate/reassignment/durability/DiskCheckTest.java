@@ -9,7 +9,10 @@ import static io.quorate.reassignment.plan.States.withTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.LogDir;
+import io.quorate.cluster.Observed;
 import io.quorate.reassignment.durability.DurabilityProblem.NotEnoughDisk;
 import java.util.Collections;
 import java.util.List;
@@ -146,5 +149,20 @@ class DiskCheckTest {
             state = withSize(state, new TopicPartition("orders", i), 1, sizes[i]);
         }
         return state;
+    }
+
+    @Test
+    void aRefusalNamesLocalRetentionOnlyForATieredTopic() {
+        ClusterState full = withLogDirs(orders(1000), 2, dir("/data", 10));
+        ConfigSet tiered = new ConfigSet(
+                Map.of("remote.storage.enable", new ConfigValue("true", ConfigValue.Source.DYNAMIC_TOPIC)));
+        DurabilityPlanner planner = DurabilityPlanner.targeting(TWO);
+
+        assertThat(planner.plan(full).describe()).doesNotContain("local.retention.ms");
+        assertThat(planner.plan(full.toBuilder()
+                                .topicConfigs(Observed.present(Map.of("orders", tiered)))
+                                .build())
+                        .describe())
+                .contains("local.retention.ms");
     }
 }

@@ -77,4 +77,13 @@ class DurabilityPolicyTest {
             assertThatThrownBy(builder::build).hasMessageContaining(wrong);
         }
     }
+
+    @Test
+    void policiesAreEqualOnlyWithTheSameValuesAndFilter() {
+        assertThat(DurabilityPolicy.builder().build())
+                .isEqualTo(DurabilityPolicy.builder().build())
+                .isNotEqualTo(DurabilityPolicy.builder().controllers(5).build())
+                .isNotEqualTo(
+                        DurabilityPolicy.builder().topics("orders"::equals).build());
+    }
 }
