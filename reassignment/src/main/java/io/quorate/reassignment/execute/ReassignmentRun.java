@@ -197,6 +197,8 @@ final class ReassignmentRun {
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
                 if (context.control().hasLostSight(e)) {
+                    // A suspended process sees a timeout first, but its user must learn that the claim is lost.
+                    context.claims().requireHeld();
                     return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
                 }
                 context.control().setCopying(false);
