@@ -102,6 +102,22 @@ public final class ClientSettings {
         return Addresses.parse(resolved.getOrDefault(BOOTSTRAP, resolved.getOrDefault("bootstrap.controllers", "")));
     }
 
+    /**
+     * The settings for a new client after this many failed attempts. A client picks a bootstrap server at random, and can pick a frozen one
+     * every time. So every second attempt gets only one server, in turn. The others get all, because a client skips a dead one at once.
+     */
+    public ClientSettings afterFailures(int failures) {
+        List<String> servers =
+                Addresses.of(resolved).stream().map(Addresses::format).toList();
+        if (failures % 2 == 0 || servers.size() < 2) {
+            return this;
+        }
+        Map<String, Object> own = new HashMap<>(given);
+        own.put(Addresses.key(resolved), servers.get((failures / 2) % servers.size()));
+        ClientSettings single = of(own);
+        return single.hasOnlyUnknownHosts() ? this : single;
+    }
+
     /** Whether the addresses are valid but none resolves, in which case Kafka creates no client. */
     public boolean hasOnlyUnknownHosts() {
         return !addresses().isEmpty()

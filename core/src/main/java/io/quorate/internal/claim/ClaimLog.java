@@ -69,6 +69,8 @@ public final class ClaimLog implements AutoCloseable {
     private Node leader = Node.noNode();
     private List<Node> nextBootstrap = List.of();
 
+    private int failedReads;
+
     private volatile List<Node> online = List.of();
     private volatile boolean closed;
 
@@ -227,10 +229,12 @@ public final class ClaimLog implements AutoCloseable {
                 while (!complete) {
                     complete = readToEnd(consumer(), atLeast, patience);
                 }
+                failedReads = 0;
                 return complete;
             } catch (InterruptException e) {
                 throw new OperationInterruptedException("claims");
             } catch (KafkaException e) {
+                failedReads++;
                 disconnect();
                 throw e;
             }
@@ -313,6 +317,7 @@ public final class ClaimLog implements AutoCloseable {
         if (reader == null) {
             // Claims are never part of a transaction, so one that is open in a journal must not hold them back.
             Map<String, Object> config = ClientSettings.of(CompactedTopic.via(nextBootstrap, settings))
+                    .afterFailures(failedReads)
                     .forConsumer(callTimeout.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, Duration.ofMillis(20));
             nextBootstrap = List.of();
             reader = KafkaClients.consumer("claims", config, new StringDeserializer());

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -171,9 +172,10 @@ final class JournalTopic {
     }
 
     private <T> T withAdmin(Function<AdminCalls, T> work) {
+        AtomicInteger attempts = new AtomicInteger();
         try {
             return CompactedTopic.withGrowingPatience(callTimeout, patience -> {
-                Admin admin = admin();
+                Admin admin = admin(attempts.getAndIncrement());
                 try {
                     online = List.copyOf(new AdminCalls(admin, patience)
                             .withoutRetries()
@@ -192,8 +194,8 @@ final class JournalTopic {
     }
 
     /** Always from the stated servers: what was online at the last call may be gone. */
-    private Admin admin() {
-        return ClientSettings.of(clientConfig).admin("journal", callTimeout);
+    private Admin admin(int failures) {
+        return ClientSettings.of(clientConfig).afterFailures(failures).admin("journal", callTimeout);
     }
 
     private Consumer<String, String> consumer() {

@@ -9,7 +9,10 @@ import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +47,30 @@ class TopicJournalOutageIT {
                 move(moves, broker);
             }
             cluster.resume(3);
+        }
+    }
+
+    /** A random choice would almost never find the one broker among so many sockets that accept and stay silent. */
+    @Test
+    @Timeout(120)
+    void theJournalDoesNotDependOnALuckyChoiceOfBootstrapServer() throws Exception {
+        List<ServerSocket> silent = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.builder().nodes(1).start()) {
+            StringBuilder servers = new StringBuilder(cluster.bootstrapServers());
+            for (int i = 0; i < 100; i++) {
+                silent.add(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+                servers.append(",127.0.0.1:").append(silent.get(i).getLocalPort());
+            }
+            assertThat(cluster.admin().listTopics().names().get()).isEmpty();
+
+            TopicJournal journal = TopicJournal.builder(Map.of("bootstrap.servers", servers.toString()))
+                    .build();
+
+            assertThat(journal.unfinished("any")).isEmpty();
+        } finally {
+            for (ServerSocket socket : silent) {
+                socket.close();
+            }
         }
     }
 
