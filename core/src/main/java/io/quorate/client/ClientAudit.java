@@ -110,7 +110,7 @@ public final class ClientAudit {
     }
 
     /**
-     * Audits a client that is configured in a file. Also reports settings in the file that never reach the client.
+     * Audits a client that is configured in a file. Also reports settings that are in the file but are never passed to the client.
      *
      * @param client one of {@link ClientConfigFile#clients()}
      * @return the report with all findings
@@ -229,8 +229,8 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets the cluster state, so that topics, racks, features and broker configs are checked too. A section that could
-         * not be read is a finding. If not set, only the client is audited.
+         * Sets the cluster state, so that topics, racks, features and broker configs are checked too. If not set, only the client is
+         * audited. The audit reports a finding if a part of the state could not be read.
          *
          * @param state the cluster as it was observed, with all sections
          * @return this builder
@@ -241,8 +241,8 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets the topics that the client produces to or consumes from. If not set, all non-internal topics are checked, and
-         * their problems are errors only if the goal forbids data loss.
+         * Sets the topics that the client produces to or consumes from. If not set, all non-internal topics are checked. In that case, a
+         * problem with a topic is an error only if the goal forbids data loss.
          *
          * @param names their names; an empty set selects none
          * @return this builder
@@ -256,7 +256,7 @@ public final class ClientAudit {
          * Sets the config of the client's group. With {@code group.protocol=streams} the group config determines the number of standby
          * replicas. If not set, the audit assumes Kafka's default, which is no standby replicas.
          *
-         * @param values what {@code Admin.describeConfigs} reports for the group
+         * @param values the configs that {@code Admin.describeConfigs} reports for the group
          * @return this builder
          */
         public Builder groupConfig(Map<String, String> values) {

@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
  * The settings of a client, each with its reason. They combine a preset with the caller's own settings. Get an instance from
  * {@link ProducerPreset}, {@link ConsumerPreset}, {@link AdminPreset} or {@link StreamsPreset}.
  *
- * <p>A preset keeps to the documented limits of Azure Event Hubs (recognised by the bootstrap host) and of Amazon MSK with IAM
- * (recognised by the SASL mechanism or the callback handler).
+ * <p>A preset adjusts its settings to the documented limits of Azure Event Hubs and of Amazon MSK with IAM.
  *
- * <p>Immutable. Secrets are never shown by {@link #explain()}, {@link #toString()} or the map's own {@code toString}.
+ * <p>Immutable. Secrets are never shown by {@link #explain()}, {@link #toString()} or the {@code toString} of {@link #asMap()}.
  *
  * <p>For Event Hubs, {@code connections.max.idle.ms} and {@code metadata.max.age.ms} are 180000. Producers get
  * {@code request.timeout.ms=30000}, {@code max.request.size=1000000}, no compression, and a delivery timeout of at least 60 s. Consumers
@@ -90,11 +89,7 @@ public final class ClientConfig {
         return leftOut;
     }
 
-    /**
-     * Returns the settings as a map for the constructors of Kafka's clients.
-     *
-     * @return an unmodifiable map; each secret is a {@link Password}, which masks its value
-     */
+    /** {@return an unmodifiable map for the constructors of Kafka's clients} Each secret is a {@link Password}, which masks its value. */
     public Map<String, Object> asMap() {
         Map<String, Object> map = new LinkedHashMap<>();
         settings.forEach(setting -> map.put(setting.key(), setting.value()));
@@ -119,9 +114,7 @@ public final class ClientConfig {
     }
 
     /**
-     * Returns a table of the settings with the client's defaults, reasons and sources, and the audit report.
-     *
-     * @return text, which ends with a line break
+     * {@return a table of the settings with Kafka's defaults, reasons and sources, and the audit report} The text ends with a line break.
      */
     public String explain() {
         TextTable table = new TextTable("setting", "value", "default", "why", "source");

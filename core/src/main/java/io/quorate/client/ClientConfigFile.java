@@ -27,8 +27,9 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>Placeholders are filled in from the files and variables, or with their defaults, as in {@code ${ACKS:all}}. The audit reports any
- * other placeholder as unknown. YAML needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency. Immutable.
+ * <p>A placeholder such as {@code ${ACKS:all}} is resolved from the files and environment variables, or else from its default value. The
+ * audit reports an unresolved placeholder as unknown. YAML needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
+ * Immutable.
  *
  * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}. The Quarkus profile is {@code prod} unless you name another. Kafka
  * config keys under an application's own prefix, such as {@code kafka.properties.acks}, are also read as the settings of a client. Files of
@@ -57,7 +58,7 @@ public final class ClientConfigFile {
      * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
      * @return its clients
      * @throws UncheckedIOException if it cannot be read
-     * @throws IllegalArgumentException if it has an unsupported format, or holds no client settings
+     * @throws IllegalArgumentException if it has an unsupported format, or contains no client settings
      */
     public static ClientConfigFile read(Path file) {
         try {
@@ -68,14 +69,14 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Reads a file as Spring Boot and Quarkus do: together with sibling files that have the same name and another extension or a profile
-     * suffix, such as {@code application-prod.yml}.
+     * Reads a file together with its sibling files, as Spring Boot and Quarkus do. A sibling file has the same base name, with another
+     * extension or with a profile suffix, such as {@code application-prod.yml}.
      *
      * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
-     * @param profiles the active profiles, in order; if empty, those that the files activate
+     * @param profiles the active profiles, in order; if the list is empty, the profiles that the files activate are used
      * @return the clients
      * @throws UncheckedIOException if a file cannot be read
-     * @throws IllegalArgumentException if a file has an unsupported format, or no file holds client settings
+     * @throws IllegalArgumentException if a file has an unsupported format, or no file contains client settings
      */
     public static ClientConfigFile read(Path file, List<String> profiles) {
         return read(file, profiles, Map.of());
@@ -85,11 +86,11 @@ public final class ClientConfigFile {
      * Reads a file as {@link #read(Path, List)} does, for an application with variables in its environment.
      *
      * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
-     * @param profiles the active profiles, in order; if empty, those that the files activate
+     * @param profiles the active profiles, in order; if the list is empty, the profiles that the files activate are used
      * @param variables the environment variables, such as {@code SPRING_KAFKA_BOOTSTRAP_SERVERS}
      * @return the clients
      * @throws UncheckedIOException if a file cannot be read
-     * @throws IllegalArgumentException if a file has an unsupported format, or no file holds client settings
+     * @throws IllegalArgumentException if a file has an unsupported format, or no file contains client settings
      */
     public static ClientConfigFile read(Path file, List<String> profiles, Map<String, String> variables) {
         List<String> active = profiles.isEmpty() ? SpringVariables.profiles(variables) : profiles;
@@ -152,13 +153,13 @@ public final class ClientConfigFile {
      * Returns the client roles that the file configures. For an application's file, these are the roles that have settings of their own.
      * For a plain Kafka client file, the role is inferred from the keys.
      *
-     * @return the roles; empty if the keys are common to all clients or point to several roles
+     * @return the roles; empty if the keys are common to all clients or belong to several roles
      */
     public List<ClientRole> roles() {
         return clients.roles();
     }
 
-    /** {@return the clients that the file configures; empty if the keys are common to all clients or point to several roles} */
+    /** {@return the clients that the file configures; empty if the keys are common to all clients or belong to several roles} */
     public List<ConfiguredClient> clients() {
         return roles().stream().flatMap(role -> clients(role).stream()).toList();
     }

@@ -13,10 +13,10 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
  *
  * <p>Secrets are taken and kept as Kafka's {@link Password}, which masks its value. Immutable and thread-safe.
  *
- * <p>For MSK with IAM, call {@code sasl} with {@code AWS_MSK_IAM} and the JAAS text
- * {@code software.amazon.msk.auth.iam.IAMLoginModule required;}, and set {@code IAMClientCallbackHandler} of
- * {@code software.amazon.msk:aws-msk-iam-auth} as the client callback handler. For OAuth with your own tokens, use
- * {@code OAUTHBEARER} with Kafka's {@code OAuthBearerLoginModule}, and set your handler as the login callback handler.
+ * <p>For MSK with IAM, call {@code sasl} with {@code AWS_MSK_IAM} and the JAAS text {@code software.amazon.msk.auth.iam.IAMLoginModule
+ * required;}, and set {@code IAMClientCallbackHandler} from {@code software.amazon.msk:aws-msk-iam-auth} as the client callback handler.
+ * For OAuth with your own tokens, use {@code OAUTHBEARER} with Kafka's {@code OAuthBearerLoginModule}, and set your handler as the login
+ * callback handler.
  */
 public final class ClientSecurity {
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule";
@@ -167,8 +167,8 @@ public final class ClientSecurity {
     }
 
     /**
-     * Sets {@code sasl.login.callback.handler.class}, which obtains and refreshes tokens for {@code OAUTHBEARER}, for example
-     * from a cloud's workload identity. It replaces the handler of {@link #oauthBearer}.
+     * Sets {@code sasl.login.callback.handler.class}, which obtains and refreshes tokens for {@code OAUTHBEARER}, for example from a
+     * cloud's workload identity. This handler replaces the handler that {@link #oauthBearer} sets.
      *
      * @param handler a public class with a public constructor without arguments; Kafka creates the instances
      * @return a copy with the handler

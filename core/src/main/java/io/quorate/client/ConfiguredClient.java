@@ -82,8 +82,8 @@ public final class ConfiguredClient {
     }
 
     /**
-     * Returns the problems in the file itself: settings that never reach this client, values that prevent the application from starting,
-     * and parts that were not checked.
+     * Returns the problems in the file itself: settings that are never passed to this client, values that prevent the application from
+     * starting, and parts that were not checked.
      *
      * @return the findings
      */

@@ -4,8 +4,8 @@ package io.quorate.client;
 import java.time.Duration;
 
 /**
- * Where a consumer starts if its group has no committed offset, or one that is out of range. There is no good default: {@code latest} skips
- * existing records, {@code earliest} reads everything again.
+ * Where a consumer starts if its group has no committed offset, or if the committed offset is out of range. There is no good default:
+ * {@code latest} skips existing records, {@code earliest} reads everything again.
  */
 public final class OffsetReset {
     private final String value;
@@ -23,20 +23,12 @@ public final class OffsetReset {
         return new OffsetReset("earliest");
     }
 
-    /**
-     * Starts at the end of the log: existing records are skipped.
-     *
-     * @return the reset strategy
-     */
+    /** {@return the strategy that starts at the end of the log, so that existing records are skipped} */
     public static OffsetReset latest() {
         return new OffsetReset("latest");
     }
 
-    /**
-     * Makes the consumer throw an exception instead of resetting its position.
-     *
-     * @return the reset strategy
-     */
+    /** {@return the strategy that makes the consumer throw an exception instead of resetting its position} */
     public static OffsetReset none() {
         return new OffsetReset("none");
     }

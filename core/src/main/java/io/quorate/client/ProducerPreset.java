@@ -21,7 +21,7 @@ public final class ProducerPreset {
     private ProducerPreset() {}
 
     /**
-     * Returns settings that lose no acknowledged record and outlast a rolling restart.
+     * Returns settings that lose no acknowledged record and tolerate a rolling restart.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name in quotas, logs and metrics

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tool's announcement that it is working on a cluster, on some nodes, or in a named role. A role is a name that only one tool may hold at
- * a time. A claim ends when its holder releases it or stops renewing it. Immutable. {@code Quorate.claims()} takes and reads claims; the
- * factory methods here are for tests.
+ * A marker by which a tool announces to other tools that it is working on a cluster. A claim covers the whole cluster, some nodes, or a
+ * role. A role is a name that only one tool may claim at a time. The tool that acquired a claim is its holder. A claim ends when its holder
+ * releases it or stops renewing it. Immutable. {@code Quorate.claims()} acquires and reads claims. The factory methods here are for tests.
  */
 public final class Claim {
     /** The topic that stores claims. Claims are enabled on a cluster if this topic exists. */
@@ -111,7 +111,7 @@ public final class Claim {
         return role.equals(other.role) && (nodes.isEmpty() || nodes.stream().anyMatch(other::covers));
     }
 
-    /** {@return what is claimed, for example {@code node 3} or {@code the cluster}} */
+    /** {@return a description of the claimed resource, for example {@code node 3} or {@code the cluster}} */
     public String subject() {
         return role.map(name -> "role " + name).orElse(nodes.isEmpty() ? "the cluster" : Text.named("node", nodes));
     }

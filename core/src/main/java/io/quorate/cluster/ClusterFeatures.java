@@ -39,11 +39,7 @@ public record ClusterFeatures(Map<String, Integer> finalized, Map<String, Versio
         return level == null ? OptionalInt.empty() : OptionalInt.of(level);
     }
 
-    /**
-     * Returns whether controllers can be added to and removed from the quorum while it runs (KIP-853): {@code kraft.version} 1 or higher.
-     *
-     * @return {@code true} if the quorum is dynamic
-     */
+    /** {@return whether controllers can be added and removed at run time (KIP-853), which needs {@code kraft.version} 1 or higher} */
     public boolean isQuorumDynamic() {
         return level(KRAFT_VERSION).orElse(0) >= 1;
     }

@@ -17,8 +17,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a cluster: brokers, topics, configs, log dirs and the metadata quorum. Each section is an {@link Observed},
- * which says whether it was read completely, partly or not at all, so an empty list is never ambiguous.
+ * A snapshot of a cluster: brokers, topics, configs, log dirs and the metadata quorum. Each section is an {@link Observed}, which says
+ * whether it was read completely, partly or not at all, so an empty list is never ambiguous. A {@link Gap} describes each part that could
+ * not be read.
  *
  * <pre>{@code
  * ClusterState now = quorate.observe();
@@ -90,7 +91,7 @@ public final class ClusterState {
     /**
      * Returns the registered brokers, including fenced ones, by node id.
      *
-     * @return the section; partial where the cluster cannot list fenced brokers (before Kafka 4.0)
+     * @return the section; it is partial if the cluster cannot list fenced brokers (before Kafka 4.0)
      */
     public Observed<List<Broker>> brokers() {
         return brokers;
@@ -107,13 +108,17 @@ public final class ClusterState {
     }
 
     /**
-     * {@return all topics, including internal ones, sorted by name; partitions have their target replicas from {@link #reassignments()}}
+     * {@return all topics, including internal ones, sorted by name} The target replicas of a partition that is being reassigned are taken
+     * from {@link #reassignments()}.
      */
     public Observed<Map<String, Topic>> topics() {
         return topics;
     }
 
-    /** {@return whether the principal can see every topic; {@link #topics()} reports no gap for a hidden topic} */
+    /**
+     * {@return whether the principal can see every topic} If ACLs hide a topic from the principal, {@link #topics()} omits the topic
+     * without reporting a {@link Gap}.
+     */
     public TopicVisibility topicVisibility() {
         return topicVisibility;
     }
@@ -139,7 +144,7 @@ public final class ClusterState {
      * Returns the topic defaults that are set in the brokers' properties files, including those that a dynamic value overrides. They are
      * not part of {@link #toJson()}.
      *
-     * @return the configs by node id; they are read with {@link #brokerConfigs()}, whose gaps say why a broker is missing
+     * @return the configs by node id. If a broker is missing, the gaps of {@link #brokerConfigs()} give the reason
      */
     public Map<Integer, ConfigSet> staticLogDefaults() {
         return staticLogDefaults;
@@ -161,8 +166,9 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the {@linkplain Claim claims} that tools currently hold, except for the claims under which the observing tool itself works.
-     * There are no claims unless the topic {@link Claim#TOPIC} exists.
+     * Returns the {@linkplain Claim claims} that tools currently hold. A tool uses a claim to announce that it is working on the cluster.
+     * If the tool that read this state works under a claim of its own, that claim is omitted. There are no claims unless the topic
+     * {@link Claim#TOPIC} exists.
      *
      * @return the claims. They are unavailable if that topic exists but the cluster was observed with only an {@code Admin}, which cannot
      *     read records. They are also unavailable if the topics could not be read, because it is then unknown whether that topic exists
@@ -240,7 +246,7 @@ public final class ClusterState {
         return minIsr.highest(topicName);
     }
 
-    /** {@return the effective {@code min.insync.replicas} for each topic and broker, as far as it was read} */
+    /** {@return the effective {@code min.insync.replicas} for each topic and broker, based on the configs that were read} */
     public MinIsr minIsr() {
         return minIsr;
     }
@@ -273,7 +279,7 @@ public final class ClusterState {
         return builder;
     }
 
-    /** {@return human-readable text with a line for each section, and what could not be read} */
+    /** {@return human-readable text with a line for each section, and the parts that could not be read} */
     public String describe() {
         return ClusterText.of(this);
     }
@@ -427,7 +433,7 @@ public final class ClusterState {
         }
 
         /**
-         * Sets whether the principal sees every topic. If not set, every topic counts as visible.
+         * Sets whether the principal sees every topic. If not set, every topic is assumed to be visible.
          *
          * @param visibility the visibility
          * @return this builder
@@ -438,7 +444,7 @@ public final class ClusterState {
         }
 
         /**
-         * Sets the claims. If not set, see {@link ClusterState#claims()}.
+         * Sets the claims. If not set, the section is empty or unavailable, as {@link ClusterState#claims()} describes.
          *
          * @param section the claims
          * @return this builder

@@ -27,7 +27,7 @@ public record ConfigSet(Map<String, ConfigValue> values) {
     }
 
     /**
-     * Finds a config that holds a whole number.
+     * Finds a config whose value is a whole number.
      *
      * @param key its key
      * @return the number, or empty if it was not read

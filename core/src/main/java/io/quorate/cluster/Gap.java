@@ -9,7 +9,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  * Something that could not be read from the cluster, and why.
  *
  * @param subject the requested data, for example {@code configs of topic orders}
- * @param kind the category of the failure, which distinguishes absent, denied and unreachable
+ * @param kind the category of the failure, such as a missing resource, denied access or a timeout
  * @param cause the error message
  */
 public record Gap(String subject, Kind kind, String cause) {
@@ -46,7 +46,7 @@ public record Gap(String subject, Kind kind, String cause) {
     }
 
     /**
-     * Returns the gap subject for a topic that could not be read.
+     * Returns the {@link #subject()} of a gap for a topic that could not be read.
      *
      * @param name the topic
      * @return the subject
@@ -56,7 +56,7 @@ public record Gap(String subject, Kind kind, String cause) {
     }
 
     /**
-     * Returns the gap subject for topic configs that could not be read.
+     * Returns the {@link #subject()} of a gap for topic configs that could not be read.
      *
      * @param name the topic
      * @return the subject
@@ -80,9 +80,9 @@ public record Gap(String subject, Kind kind, String cause) {
 
     /**
      * Returns whether reading the data requires a newer kafka-clients. The difference matters: if the cluster lacks a feature, there is no
-     * data to miss. If only the client is too old, the cluster may hold data that was not read.
+     * data to miss. If only the client is too old, the cluster may have data that was not read.
      *
-     * @return {@code true} if {@linkplain #ofOldClient an outdated kafka-clients} caused this gap, even if it was loaded from a backup
+     * @return {@code true} if {@linkplain #ofOldClient an outdated kafka-clients} caused this gap, even if the gap was loaded from a backup
      */
     public boolean needsNewerClient() {
         return kind == Kind.UNSUPPORTED && cause.startsWith(NEEDS_CLIENT);

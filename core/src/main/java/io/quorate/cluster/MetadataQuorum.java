@@ -12,9 +12,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The controllers of a cluster and how far each has replicated the metadata log. The active controller is always the leader of this quorum:
- * the controller that {@code Admin.describeCluster()} names is an arbitrary broker. A voter is identified by node id and directory id: a
- * controller with a new disk is an observer, while its old entry remains a voter.
+ * The controllers of a cluster and how far each has replicated the metadata log. The active controller is always the leader of this quorum.
+ * In contrast, {@code Admin.describeCluster()} reports an arbitrary broker as the controller. A voter is identified by its node id and its
+ * directory id. A controller whose disk was replaced is therefore listed as an observer, while its old directory id is still listed as a
+ * voter.
  *
  * @param leadership the leader, its epoch and the high watermark
  * @param voters the controllers that vote
@@ -90,7 +91,7 @@ public record MetadataQuorum(
      * Returns human-readable descriptions of the voters that are not caught up.
      *
      * @param tolerance the maximum time that a voter may be behind the leader
-     * @return a clause for each voter that has not kept up. The clause includes a remedy if waiting would not help
+     * @return a description of each voter that is not caught up. The description includes a remedy if waiting would not help
      */
     public List<String> notCaughtUp(Duration tolerance) {
         Map<Integer, ReplacedVoter> replaced =
@@ -113,7 +114,7 @@ public record MetadataQuorum(
 
     /**
      * Finds the observer entry of a voter whose disk was replaced. The node fetches with a new directory id, while the voter set still
-     * contains the old one, which never votes again (KIP-853).
+     * contains the old directory id. The old voter entry can never vote again (KIP-853).
      *
      * @param voter a voter
      * @return the node's current observer entry; empty if its directory has not been replaced
@@ -151,8 +152,8 @@ public record MetadataQuorum(
      * Returns whether a node has kept up with the leader.
      *
      * @param replica a voter or observer
-     * @param tolerance the maximum time behind the leader; {@code controller.quorum.fetch.timeout.ms} is 2 s by default, and state read
-     *     through {@code Admin} needs at least 5 s
+     * @param tolerance the maximum time behind the leader. Use at least 5 s for state that was read through {@code Admin}, although
+     *     {@code controller.quorum.fetch.timeout.ms} is 2 s by default
      * @return {@code true} if the node is the leader or is known to be at most {@code tolerance} behind. Always {@code false} for a voter
      *     whose disk was replaced, however recently it was caught up
      */

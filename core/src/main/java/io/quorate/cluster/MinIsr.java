@@ -13,8 +13,8 @@ import java.util.TreeMap;
  * is used.
  *
  * <p>Since Kafka 3.7, with KRaft and with ZooKeeper, a leader caps the value at the number of replicas. An older leader rejects every write
- * with {@code acks=all} to a partition that has fewer replicas than {@code min.insync.replicas}. The release is inferred from the finalized
- * features or the leader's configs.
+ * with {@code acks=all} to a partition that has fewer replicas than {@code min.insync.replicas}. The leader's Kafka release is inferred
+ * from the finalized features or the leader's configs.
  */
 public final class MinIsr {
     private static final String KEY = "min.insync.replicas";
@@ -54,7 +54,7 @@ public final class MinIsr {
     }
 
     /**
-     * Returns the lowest value among the brokers that a cluster-wide default would affect: those without a dynamic per-broker value.
+     * Returns the lowest value among the brokers that have no dynamic per-broker value. A cluster-wide default affects only these brokers.
      *
      * @return empty if there is no such broker, or no broker's configs were read
      */
@@ -70,7 +70,7 @@ public final class MinIsr {
      * Returns whether the cluster omits {@code min.insync.replicas} from a topic's configs, as Redpanda does.
      *
      * @param topic the topic name
-     * @return a gap if the configs were read and lack it; empty if they contain it or were not read
+     * @return a {@link Gap} if the topic's configs were read and do not include {@code min.insync.replicas}; otherwise empty
      */
     public Optional<Gap> unreported(String topic) {
         ConfigSet configs = topics.get(topic);
@@ -128,11 +128,11 @@ public final class MinIsr {
     }
 
     /**
-     * Checks for the case in which a leader's Kafka release decides whether a topic accepts writes, but that release is unknown.
+     * Reports a topic that may reject writes with {@code acks=all} because a leader may be older than Kafka 3.7.
      *
      * @param topic the topic
-     * @return a gap if a partition has fewer replicas than {@code min.insync.replicas}, and it is unknown whether the leader caps that
-     *     value at the number of replicas
+     * @return a {@link Gap} if a partition has fewer replicas than {@code min.insync.replicas}, and it is unknown whether the leader caps
+     *     that value at the number of replicas
      */
     public Optional<Gap> unknownCap(Topic topic) {
         int most = allCap ? 0 : highest(topic.name()).orElse(0);

@@ -111,8 +111,8 @@ public final class Partition {
     }
 
     /**
-     * Returns whether the partition has fewer in-sync replicas than it should. A replica that is being copied to replace another one does
-     * not make it under-replicated.
+     * Returns whether the partition has fewer in-sync replicas than it should. A replica that is being copied to replace another replica
+     * does not make the partition under-replicated.
      *
      * @return {@code true} if the ISR is smaller than the {@linkplain #targetReplicationFactor() target replication factor}
      */
@@ -126,8 +126,8 @@ public final class Partition {
     }
 
     /**
-     * Returns the {@code min.insync.replicas} that the broker enforces: a value above the number of replicas counts as
-     * the number of replicas (since Kafka 3.7). {@link MinIsr#required} also covers older brokers.
+     * Returns the {@code min.insync.replicas} that the broker enforces. Since Kafka 3.7, the broker caps the configured value at the number
+     * of replicas. {@link MinIsr#required} also covers older brokers.
      *
      * @param minInSyncReplicas the configured value
      * @return the smaller of {@code minInSyncReplicas} and the number of replicas

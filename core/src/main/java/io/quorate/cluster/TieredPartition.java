@@ -7,7 +7,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * How far a partition has been uploaded to remote storage (KIP-405). A broker deletes a local segment only after it has been uploaded,
- * whatever {@code local.retention.ms} and {@code retention.ms} say, so uploads that fall behind fill its disk.
+ * regardless of {@code local.retention.ms} and {@code retention.ms}. The broker's disk therefore fills up if uploads fall behind.
  *
  * @param partition the partition
  * @param offsets the offsets that delimit the local and remote log

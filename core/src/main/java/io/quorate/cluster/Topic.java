@@ -91,11 +91,7 @@ public final class Topic {
         return name;
     }
 
-    /**
-     * Returns the topic's id: a topic that is deleted and created again gets a new one.
-     *
-     * @return the id; {@link Uuid#ZERO_UUID} where the brokers have none (before Kafka 2.8)
-     */
+    /** {@return the topic's id, or {@link Uuid#ZERO_UUID} before Kafka 2.8} A topic that is deleted and created again gets a new id. */
     public Uuid id() {
         return id;
     }
@@ -129,7 +125,7 @@ public final class Topic {
     }
 
     /**
-     * Returns the length of a partition's replica list, without allocating. During a reassignment the list holds the old and the new
+     * Returns the length of a partition's replica list, without allocating. During a reassignment the list contains the old and the new
      * replicas; see {@link #targetReplicationFactor}.
      *
      * @param index the partition, from 0
@@ -183,8 +179,8 @@ public final class Topic {
     }
 
     /**
-     * {@return a gap if the cluster does not report this topic's replicas, as on Azure Event Hubs; replica and ISR counts of 0 then mean
-     * unknown}
+     * {@return a {@link Gap} if the cluster does not report this topic's replicas, as on Azure Event Hubs} In that case, a replica count or
+     * an ISR size of 0 means that the number is unknown.
      */
     public Optional<Gap> replicaGap() {
         for (int index = 0; index < partitionCount(); index++) {
@@ -267,9 +263,9 @@ public final class Topic {
     }
 
     /**
-     * Returns the projected state of the topic after the given nodes stop: they leave every ISR, and another ISR member takes over each
-     * partition that they led. A partition that loses its last in-sync replica has no leader and keeps its ISR. This matches Kafka without
-     * ELR. With ELR, Kafka moves the last in-sync replica to the ELR, but this method does not model that move.
+     * Returns the projected state of the topic after the given nodes stop. The nodes leave every ISR, and another ISR member takes over
+     * each partition that they led. A partition that loses its last in-sync replica has no leader and keeps its ISR. This matches Kafka
+     * without ELR. With ELR, Kafka moves the last in-sync replica to the ELR, but this method does not model that move.
      *
      * @param nodeIds the nodes that stop
      * @return the projected topic

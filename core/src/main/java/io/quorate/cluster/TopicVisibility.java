@@ -15,9 +15,10 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * Whether a topic listing is complete. Kafka omits the topics that the principal may not describe, without an error, so check the
  * visibility before you decide anything about a whole broker or cluster. Immutable.
  *
- * <p>If topics are hidden, or the listing cannot be verified, the health status is {@code UNKNOWN} and the metrics report the totals of
- * unhealthy partitions as {@code NaN}. In two cases, an unverified listing causes just an {@code INFO} finding instead: the Kafka service
- * does not support the check, or the health policy ignores log dirs, on which the check relies.
+ * <p>If topics are hidden, or the listing cannot be verified, Quorate's health check reports the status {@code UNKNOWN}. Its metrics then
+ * report the totals of unhealthy partitions as {@code NaN}. In two cases, an unverified listing causes only an {@code INFO} finding
+ * instead. The first case is a Kafka service that does not support the verification. The second case is a health policy that ignores log
+ * dirs, because the verification needs the log dirs to find hidden topics.
  */
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";
@@ -30,7 +31,7 @@ public final class TopicVisibility {
         PARTIAL,
         /** Completeness could not be checked, or the check was skipped. */
         UNKNOWN,
-        /** Completeness could not be checked, and the caller has acknowledged that. */
+        /** Completeness could not be checked, and the caller has declared that the principal may describe every topic. */
         ASSUMED_COMPLETE
     }
 
@@ -78,7 +79,7 @@ public final class TopicVisibility {
     /**
      * Returns the visibility of a listing that could not be checked.
      *
-     * @param reason what prevented the check
+     * @param reason the failure that prevented the check
      * @return the visibility
      */
     public static TopicVisibility unknown(Gap reason) {
@@ -121,10 +122,10 @@ public final class TopicVisibility {
     }
 
     /**
-     * Returns a gap that names the selected topics that are known to be hidden.
+     * Returns a {@link Gap} that names the hidden topics among the selected topics.
      *
-     * @param selected which topics matter, by name
-     * @return the gap; empty if none of them is known to be hidden
+     * @param selected selects topics by name
+     * @return the gap; empty if no selected topic is known to be hidden
      */
     public Optional<Gap> gap(Predicate<String> selected) {
         Set<String> hidden = hiddenTopics.stream().filter(selected).collect(Collectors.toSet());

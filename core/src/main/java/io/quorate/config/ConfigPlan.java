@@ -88,7 +88,10 @@ public final class ConfigPlan implements Plan {
             return subject;
         }
 
-        /** {@return the config name on the subject: a broker's {@code log.retention.ms} is a topic's {@code retention.ms}} */
+        /**
+         * {@return the name that the config has on the {@link #subject()}} For example, a change to a broker's {@code log.retention.ms} has
+         * the key {@code retention.ms} on a topic.
+         */
         public String key() {
             return key;
         }
@@ -103,7 +106,7 @@ public final class ConfigPlan implements Plan {
             return after;
         }
 
-        /** {@return the risks that need consent, each with its reason} */
+        /** {@return the risks that you must accept in {@link Configs#apply}, each with its reason} */
         public Map<Risk, String> risks() {
             return risks;
         }
@@ -141,19 +144,19 @@ public final class ConfigPlan implements Plan {
         return basis.change().resource();
     }
 
-    /** {@return the effective values before and after: on each broker, and on each topic that inherits one} */
+    /** {@return the effective values before and after the change, on each broker and on each topic that inherits a changed value} */
     public List<Effect> effects() {
         return effects;
     }
 
-    /** {@return the risks that {@link Configs#apply} needs consent to} */
+    /** {@return the risks that you must accept by passing them to {@link Configs#apply}} */
     public Set<Risk> risks() {
         Set<Risk> all = EnumSet.noneOf(Risk.class);
         effects.forEach(effect -> all.addAll(effect.risks().keySet()));
         return Collections.unmodifiableSet(all);
     }
 
-    /** {@return why the plan cannot be applied, even with consent; empty if the plan can be applied} */
+    /** {@return why the plan cannot be applied, even if you accept its risks; empty if the plan can be applied} */
     public List<String> refusals() {
         return refusals;
     }
@@ -172,7 +175,7 @@ public final class ConfigPlan implements Plan {
                 basis, effects, Stream.concat(more.stream(), refusals.stream()).toList(), notes);
     }
 
-    /** {@return a human-readable plan; subjects with the same effect share a line, which names up to ten of them} */
+    /** {@return a human-readable plan} Resources with the same effect share one line, which names up to ten of them. */
     @Override
     public String describe() {
         String subject = Resources.subject(resource());
@@ -201,10 +204,11 @@ public final class ConfigPlan implements Plan {
     }
 
     /**
-     * Returns the plan as JSON: {@code clusterId}, {@code type}, {@code name}, {@code keys} (those that would be written), {@code risks},
-     * {@code refusals}, {@code notes}, and {@code effects}, each with {@code subject}, {@code key}, {@code before} and {@code after}
-     * ({@code value} and {@code source}; left out if none or unknown) and {@code risks} (the reason by risk). Later releases may add
-     * fields. A plan cannot be restored from this JSON.
+     * Returns the plan as a JSON object. Its fields are {@code clusterId}, {@code type}, {@code name}, {@code keys}, {@code risks},
+     * {@code refusals}, {@code notes} and {@code effects}. The field {@code keys} lists the configs that would be written. Each effect has
+     * {@code subject}, {@code key}, {@code before}, {@code after} and {@code risks}. An effect's {@code risks} field maps each risk to its
+     * reason. The fields {@code before} and {@code after} each contain a {@code value} and a {@code source}. They are omitted if the value
+     * is absent or unknown. Later releases may add fields. A plan cannot be restored from this JSON.
      *
      * @return one JSON object
      */

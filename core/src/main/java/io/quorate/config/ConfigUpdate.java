@@ -54,9 +54,9 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Sets a config that brokers do not describe, such as a plug-in's config. Nothing checks the key's spelling, and the value counts as
-     * sensitive. If Quorate does not know the key, calling this method counts as your consent to the change. If Quorate knows the key, the
-     * risks of changing it still need consent.
+     * Sets a config that brokers do not describe, such as a plug-in's config. The key's spelling is not checked, and the value is treated
+     * as sensitive. If Quorate does not know the key, you accept the risk of the change by calling this method. If Quorate knows the key,
+     * you must still accept the risks of the change by passing them to {@link Configs#apply}.
      *
      * @param key the key
      * @param value the value

@@ -34,25 +34,30 @@ import org.apache.kafka.common.config.ConfigResource;
  * group; all other configs need them on the cluster. Changing configs needs Kafka 2.3. Loggers need Kafka 2.4, client metrics need 3.7, and
  * group configs need 4.0 on both the brokers and the client. Every method that calls the cluster throws
  * {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read that needs the list of brokers throws
- * {@link io.quorate.observe.ClusterObservationException} if none responds. Thread-safe.
+ * {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
  *
  * <p>Brokers report a topic's {@code retention.ms} as {@code DEFAULT_CONFIG} even if it follows {@code log.retention.hours} in their
- * properties file. Loggers need a broker that uses Log4j. A broker does not report whether a logger inherits its level, so an undo sets the
- * old level on the logger itself; removing the key makes the logger inherit its level again.
+ * properties file. Loggers need a broker that uses Log4j. A broker does not report whether a logger inherits its level. A plan from
+ * {@link #planUndo} therefore sets the old level explicitly on the logger. To make the logger inherit its level again, use
+ * {@link ConfigUpdate#remove}.
  *
  * <p>A cluster default can be changed while a broker is down. The new value is then read back from every broker that responded before the
- * change. A default that could lose the state of an internal topic is refused even if that topic's configs are unreadable. A topic that
- * cannot be described at all is not recognized as internal: only the consent to {@code DATA_LOSS} protects it. If a write times out, and
- * reading the configs again does not show whether it was applied, the result says "Outcome unknown".
+ * change. If a write times out, Quorate reads the configs again. If they do not show whether the write was applied, the result says
+ * "Outcome unknown".
  *
- * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days,
- * if its properties file sets them in hours or minutes (KAFKA-17584). To prevent this, the plan also sets {@code log.retention.ms} and
- * {@code log.roll.ms} to the durations now in effect, and says so in a note. If the plan sets these two configs on individual brokers, it
- * writes them first, and they remain set if the change then fails or is undone.
+ * <p>A new default is refused if one of Kafka's internal topics could lose data by inheriting it. The default is refused even if the
+ * configs of that topic cannot be read. However, Quorate cannot recognize an internal topic that the principal cannot describe at all. In
+ * that case, the default is applied if you pass {@code Risk.DATA_LOSS} to {@link #apply}.
  *
- * <p>A keystore or truststore location is written even if it is unchanged, so that the broker reloads the file. Such a reload needs no
- * consent. The broker validates the file first, under an equivalent path with {@code /./} in it. Any other change of that broker's configs
- * also triggers a reload.
+ * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days.
+ * The reset affects a broker whose properties file sets these times in hours or minutes (KAFKA-17584). To prevent this, the plan also sets
+ * {@code log.retention.ms} and {@code log.roll.ms} to the durations now in effect, and says so in a note. If the plan sets these two
+ * configs on individual brokers, they are written before the requested change. They remain set if that change fails or is undone.
+ *
+ * <p>A keystore or truststore location is written even if it is unchanged, so that the broker reloads the file. The plan reports no risk
+ * for such a reload. Quorate first asks the broker to validate the file. The validation request uses an equivalent path that contains
+ * {@code /./}, because a broker validates the file only if the path has changed. Any other change of that broker's configs also triggers a
+ * reload.
  */
 public final class Configs {
     private final AdminCalls calls;
@@ -77,7 +82,7 @@ public final class Configs {
         return new Configs(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), time, false);
     }
 
-    /** {@return a copy that assumes that the principal may describe every topic, where that cannot be verified} */
+    /** {@return a copy that assumes that the principal may describe every topic if this permission cannot be verified} */
     public Configs assumeAllTopicsVisible() {
         return new Configs(calls, time, true);
     }
@@ -180,7 +185,8 @@ public final class Configs {
      * Plans the rollback of an applied plan, for example to restore a logger's previous level. Changes nothing.
      *
      * @param applied the plan to undo
-     * @return a plan, which is refused if an earlier value was sensitive, or a value has been changed again since
+     * @return the rollback plan. It is refused if a previous value was sensitive and is therefore unknown. It is also refused if a value
+     *     has changed again since the original plan was applied
      * @throws ClusterReadException in the same cases as {@link #plan}
      */
     public ConfigPlan planUndo(ConfigPlan applied) {
@@ -190,12 +196,12 @@ public final class Configs {
     }
 
     /**
-     * Applies a plan atomically, and waits up to 10 s until brokers report the new values. It plans again first, and writes nothing if the
-     * plan is refused, belongs to another cluster, has a risk that is not accepted, or is stale: a value has changed, or there is a risk
-     * that the plan did not show.
+     * Applies a plan atomically, and waits up to 10 s until brokers report the new values. This method first checks the plan against the
+     * current configs. Nothing is written if the plan is refused, belongs to another cluster, has a risk that you did not accept, or is
+     * stale. A plan is stale if a value has changed since planning, or if the change now has a risk that the plan did not show.
      *
      * @param plan the plan from {@link #plan}
-     * @param accepted the risks in {@link ConfigPlan#risks()} that you consent to
+     * @param accepted the risks in {@link ConfigPlan#risks()} that you accept
      * @return a success if the values were read back; for a sensitive value, only its presence is verified
      */
     public OperationResult apply(ConfigPlan plan, Risk... accepted) {

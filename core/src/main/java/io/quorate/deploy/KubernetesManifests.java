@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
  * <p>Node ids are written into the files, not computed at startup: each pod has its own properties file, named after the pod. Pods are
  * replaced only when they are deleted ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
  *
- * <p>After {@link ClusterTopology#changeFrom}, each added node has a StatefulSet of its own. If the change retires nodes of an existing
- * StatefulSet, move all replicas off those nodes before you apply its file. Applying the file makes Kubernetes stop their pods.
+ * <p>If the topology results from {@link ClusterTopology#changeFrom}, each added node has a StatefulSet of its own. If the change removes
+ * nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet. Applying the file
+ * makes Kubernetes stop their pods.
  *
  * <p>The pods meet the Pod Security Standard "restricted". They also declare the resources that are required by a ResourceQuota on CPU
  * requests and on memory. A quota on {@code limits.cpu} needs {@link Builder#milliCpuLimit(int)}.
@@ -178,7 +179,7 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Sets the memory of a pod, of which a quarter becomes the heap: the rest is the page cache. If not set, 4096.
+         * Sets the memory of a pod. A quarter is used for the heap, and the rest is left for the page cache. If not set, 4096 MiB.
          *
          * @param mebibytes at least 1024
          * @return this builder
@@ -192,7 +193,7 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Sets the CPUs that a pod requests. If not set, 1000.
+         * Sets the CPUs that a pod requests. If not set, 1000, which is one CPU.
          *
          * @param thousandths thousandths of a CPU
          * @return this builder
@@ -224,7 +225,7 @@ public final class KubernetesManifests {
          *
          * @return the manifests
          * @throws IllegalArgumentException if the CPU limit is below the request, a running node would move to a different pod, or a change
-         *     retires a pod from the middle of a StatefulSet
+         *     removes a pod from the middle of a StatefulSet
          */
         public KubernetesManifests build() {
             if (milliCpuLimit.orElse(milliCpus) < milliCpus) {

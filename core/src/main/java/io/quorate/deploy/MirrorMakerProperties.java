@@ -292,7 +292,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how often commits are translated and written to the target's groups. If not set, 10 s; Kafka's default is 60 s.
+         * Sets how often committed offsets are translated and written to the target's groups. If not set, 10 s; Kafka's default is 60 s.
          *
          * @param interval whole seconds, at least one
          * @return this builder

@@ -12,8 +12,8 @@ import java.util.TreeMap;
  * The properties of one node, as its {@code server.properties}. It contains no secrets: passwords are references to files.
  *
  * <p>Values are preserved exactly: everything but printable ASCII is escaped. Values that Kafka or a container runtime would split are
- * rejected: a comma or colon in a mounted log directory or in the directory for secrets, and a comma in the SCRAM user. Secrets are read
- * through Kafka's {@code DirectoryConfigProvider}.
+ * rejected. The path of a mounted log directory or of the secrets directory must not contain a comma or a colon. The SCRAM user name must
+ * not contain a comma. Secrets are read through Kafka's {@code DirectoryConfigProvider}.
  */
 public final class ServerProperties {
     private static final Map<String, String> WHY = Map.of(

@@ -95,8 +95,8 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
      * Returns the command for a POSIX shell, with each argument quoted as needed. In the paths of the tool and of the config file, the
      * shell still expands variables and a leading {@code ~/}.
      *
-     * @param tool where {@code kafka-storage.sh} is; text that begins with a letter, such as {@code sudo kafka-storage.sh}, is taken as a
-     *     command and not quoted
+     * @param tool the path of {@code kafka-storage.sh}. Text that begins with a letter, such as {@code sudo kafka-storage.sh}, is taken as
+     *     a command and not quoted
      * @return one command
      */
     public String shell(String tool) {

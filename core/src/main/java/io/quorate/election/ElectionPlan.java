@@ -52,8 +52,8 @@ public final class ElectionPlan implements Plan {
      * @param sizes the bytes in the log of each online replica whose size is known, by broker id; retention and compaction change these
      *     sizes, so the largest log need not have the newest records
      * @param startFirst the brokers that would lead without an unclean election if they were started. These are the ISR and the eligible
-     *     leader replicas, which have every committed record. If there are none, this is the last known leader, which may have lost
-     *     unflushed records
+     *     leader replicas, which have every committed record. If there are no such replicas, the list contains the last known leader, which
+     *     may have lost unflushed records
      */
     public record Choice(TopicPartition partition, int leader, Map<Integer, Long> sizes, List<Integer> startFirst) {
         /** Copies the collections. */
@@ -81,8 +81,8 @@ public final class ElectionPlan implements Plan {
     }
 
     /**
-     * {@return the partitions for which no leader can be elected now, with the reasons; if there are any, the other elections still run,
-     * but the result is not a success}
+     * {@return the partitions for which no leader can be elected now, with the reasons} If this list is not empty, the other elections
+     * still run, but the result is not a success.
      */
     public List<Gap> leftOut() {
         return leftOut;
@@ -98,7 +98,10 @@ public final class ElectionPlan implements Plan {
         return choices.isEmpty() ? Risk.NONE : Risk.DATA_LOSS;
     }
 
-    /** {@return a human-readable plan: for each partition, the broker to start instead, the election, and the committed offsets} */
+    /**
+     * {@return a human-readable plan} For each partition, the text names the brokers that you could start to avoid the election, the
+     * replica that would be elected, and the committed offsets of consumer groups.
+     */
     @Override
     public String describe() {
         List<String> lines = new ArrayList<>();

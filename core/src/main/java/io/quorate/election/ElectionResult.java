@@ -72,7 +72,10 @@ public final class ElectionResult implements OperationResult {
         return notNeeded;
     }
 
-    /** {@return the elections that were refused, failed or could not be confirmed, and any replica order that was not restored} */
+    /**
+     * {@return the elections that were refused, failed or could not be confirmed} The list also includes each partition whose replicas were
+     * reordered for the election, if the original order was not restored.
+     */
     public List<Gap> failures() {
         return failures;
     }
@@ -83,9 +86,9 @@ public final class ElectionResult implements OperationResult {
     }
 
     /**
-     * Returns the committed offsets beyond {@link #endOffsets()}. These groups have read records that are now lost, and can skip new
-     * records, so reset their offsets. Groups and end offsets that could not be read are reported as gaps, which do not make the election a
-     * failure.
+     * Returns the committed offsets that are greater than the {@link #endOffsets()}. The groups that committed these offsets have read
+     * records that are now lost. Reset their offsets, because they could otherwise skip new records. A group or an end offset that could
+     * not be read is reported as a {@link Gap}. Such a failed read does not make the election a failure.
      *
      * @return the committed offsets by group id; none after a preferred election
      */

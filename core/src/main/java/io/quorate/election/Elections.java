@@ -62,7 +62,7 @@ public final class Elections {
         return new Elections(new ElectionReader(calls, Objects.requireNonNull(time, "time"), false));
     }
 
-    /** {@return a copy that assumes that the principal may describe every topic, where that cannot be verified} */
+    /** {@return a copy that assumes that the principal may describe every topic if this permission cannot be verified} */
     public Elections assumeAllTopicsVisible() {
         return new Elections(new ElectionReader(reader.calls(), reader.time(), true));
     }
@@ -80,7 +80,7 @@ public final class Elections {
 
     /**
      * Elects the preferred (first) replica as the leader of these partitions, in batches of 500. Loses no records and changes no replica
-     * assignment. Waits one call timeout for a preferred replica that is online and not yet in sync.
+     * assignment. If a preferred replica is online but not yet in sync, this method waits up to the call timeout for it to join the ISR.
      *
      * @param partitions the partitions; an empty set elects nothing
      * @return the elected leaders, and the reason for each failure
@@ -92,7 +92,7 @@ public final class Elections {
     /**
      * Plans an unclean election for every offline partition. Changes nothing.
      *
-     * @return the plan; topics that may be hidden from the principal are in {@link ElectionPlan#leftOut()}
+     * @return the plan. If topics may be hidden from the principal, {@link ElectionPlan#leftOut()} has an entry that says so
      */
     public ElectionPlan planUnclean() {
         ClusterState state = reader.all(Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS));
@@ -112,11 +112,11 @@ public final class Elections {
      * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. It
      * first compares the state of idempotent producers on each replica, which needs Kafka 2.8 and {@code READ} on the topic. That state
      * expires after a day by default. If that state gives no evidence, the plan compares log sizes, which needs {@code DESCRIBE_CONFIGS}.
-     * Sizes count as evidence only if the topic's configs rule out retention, compaction and tiering, and the topic is not a Kafka Streams
-     * repartition topic. The plan cannot detect whether earlier configs or {@code deleteRecords} have shortened a log. Without these ACLs
-     * there is no such evidence, and the plan says so.
+     * The plan uses log sizes only if the topic's configs rule out retention, compaction and tiering, and the topic is not a Kafka Streams
+     * repartition topic. The plan cannot detect whether earlier configs or {@code deleteRecords} have shortened a log. If the principal
+     * lacks {@code READ} and {@code DESCRIBE_CONFIGS}, the plan states that it has no evidence of which replica has newer records.
      *
-     * @param partitions the partitions; one that has a leader is left alone, and an empty set plans nothing
+     * @param partitions the partitions. A partition that has a leader is skipped. An empty set results in an empty plan
      * @return the plan
      */
     public ElectionPlan planUnclean(Set<TopicPartition> partitions) {
@@ -127,8 +127,8 @@ public final class Elections {
      * Plans an unclean election of replicas that you choose, for example after {@code kafka-dump-log.sh} has shown where each log ends.
      * Changes nothing.
      *
-     * <p>If no broker of a partition is online, you can name any online broker. That broker replaces the first replica, and the partition
-     * restarts empty at offset 0.
+     * <p>If all replicas of a partition are on offline brokers, you can name any online broker. That broker replaces the first replica, and
+     * the partition restarts empty at offset 0.
      *
      * @param leaders for each partition, the id of the broker that is to lead it
      * @return the plan
@@ -147,21 +147,26 @@ public final class Elections {
      * Runs the planned unclean elections. <b>Records that the new leader lacks are permanently lost</b>: the other replicas truncate their
      * logs when they return.
      *
-     * <p>Nothing is done if the plan has problems, is for another cluster, or a consent is missing. No leader is elected for a partition
-     * that has changed since planning. Kafka elects the first online replica, so this method moves the chosen replica to the front of the
-     * replica list if needed. It restores the order afterwards, even after a failure or an interrupt. If the order cannot be restored, the
-     * result is not a success and states the original order.
+     * <p>Nothing is done if the plan has {@linkplain ElectionPlan#problems() problems}, if the plan is for another cluster, or if you have
+     * not accepted data loss for every affected topic. No leader is elected for a partition that has changed since planning. Kafka elects
+     * the first online replica, so this method moves the chosen replica to the front of the replica list if needed. It restores the order
+     * afterwards, even after a failure or an interrupt. If the order cannot be restored, the result is not a success and states the
+     * original order.
      *
-     * <p>A plan leaves out a partition if no replica is online, or an eligible leader is online. An ongoing reassignment continues
-     * afterwards. Kafka rejects an assignment with an unregistered broker, so reordering removes that replica; add a replacement replica
-     * afterwards. An election also counts as a success if the chosen replica already leads, or a broker with every record has become the
-     * leader meanwhile. If the election times out twice and no leader appears, the chosen replica stays first, because the request may
-     * still arrive. After an interrupt, a failure to restore the order is attached as a suppressed exception. A leader below min ISR may
-     * not report its end offset; {@link ElectionResult#commitsBeyondEnd()} then has a gap. Listing committed offsets needs {@code DESCRIBE}
-     * on the groups.
+     * <p>A plan skips a partition that has no online replica. It also skips a partition if an online replica can become the leader without
+     * an unclean election. A planned election is treated as successful if the chosen replica is already the leader, or if a broker in
+     * {@link ElectionPlan.Choice#startFirst()} has become the leader since planning.
+     *
+     * <p>An ongoing reassignment continues after the election. Kafka rejects a replica list that contains an unregistered broker. If this
+     * method must reorder such a list, it removes that broker, and you should add a replacement replica afterwards. If the election request
+     * times out twice and no leader appears, the original order is not restored, because the controller may still receive the request. If
+     * the thread is interrupted and the order cannot be restored, the thrown exception reports this failure as a suppressed exception.
+     *
+     * <p>A new leader may not report its end offset while the ISR is smaller than {@code min.insync.replicas}. In that case,
+     * {@link ElectionResult#commitsBeyondEnd()} is incomplete. Listing committed offsets needs {@code DESCRIBE} on the groups.
      *
      * @param plan the plan
-     * @param consents {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}
+     * @param consents your acceptance of {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}
      * @return the elected leaders, the failures, and the groups with committed offsets beyond the new log end offsets
      */
     public ElectionResult apply(ElectionPlan plan, Set<TopicConsent> consents) {

@@ -16,7 +16,7 @@ public final class ClusterReadException extends KafkaOperationException {
     /**
      * Creates an exception.
      *
-     * @param gap what could not be read, and why
+     * @param gap the data that could not be read, and why
      * @param cause the underlying Kafka exception, or {@code null}
      */
     public ClusterReadException(Gap gap, @Nullable Throwable cause) {
@@ -25,9 +25,9 @@ public final class ClusterReadException extends KafkaOperationException {
     }
 
     /**
-     * Creates an exception for several gaps.
+     * Creates an exception for several failed reads.
      *
-     * @param gaps what could not be read, and why; at least one
+     * @param gaps the failed reads, each with its reason; at least one
      */
     public ClusterReadException(List<Gap> gaps) {
         super(Reasons.concat(message(gaps.get(0)), Text.more(gaps.size() - 1, "; ")), null);

@@ -137,7 +137,7 @@ public record ConsumerGroup(
 
     /**
      * Returns groups with their lag as a JSON object with the keys {@code complete}, {@code gaps} and {@code value}. The {@code value}
-     * holds the groups by id.
+     * contains the groups by id, and {@code gaps} lists the reads that failed.
      *
      * @param groups the result of {@link ConsumerGroups#observe()}
      * @return the JSON

@@ -45,9 +45,10 @@ import org.apache.kafka.clients.admin.Admin;
  *
  * <p>Needs Kafka 2.4. Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>If one ACL allows all names and a DENY ACL hides individual groups or topics, the omission is not detected. With ZooKeeper before
- * Kafka 3.8, or KRaft before 3.3, offsets are fetched one group at a time, and each group takes two round trips. {@link #describeTable}
- * reads the log end offset just after the lag, so on a busy topic the log end offset can exceed the committed offset plus the lag.
+ * <p>If one ACL allows all names and a DENY ACL hides individual groups or topics, this class cannot detect that Kafka omitted them. With
+ * ZooKeeper before Kafka 3.8, or KRaft before 3.3, offsets are fetched one group at a time, and each group takes two round trips.
+ * {@link #describeTable} reads the log end offset just after the lag, so on a busy topic the log end offset can exceed the committed offset
+ * plus the lag.
  */
 public final class ConsumerGroups {
     private final AdminCalls calls;
@@ -103,8 +104,7 @@ public final class ConsumerGroups {
     /**
      * Reads the groups once. Blocks for a few call timeouts at most.
      *
-     * @return the groups by id, in alphabetical order; partial if a coordinator did not respond, and then groups may be
-     *     missing
+     * @return the groups by id, in alphabetical order. If a coordinator did not respond, the result is partial and groups may be missing
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, ConsumerGroup>> observe() {
@@ -127,7 +127,7 @@ public final class ConsumerGroups {
      * find the group.
      *
      * @param groupId the group id
-     * @return the group; unavailable with a {@code VANISHED} gap if it does not exist
+     * @return the group. If the group does not exist, the result is unavailable and has a {@code VANISHED} gap
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<ConsumerGroup> observe(String groupId) {
@@ -139,8 +139,8 @@ public final class ConsumerGroups {
      *
      * @param groupId the group id
      * @return text with the group's state, a row for each partition, and any failed reads. A row shows the committed offset, the log end
-     *     offset, the lag and the assigned member. A group that does not exist is reported in the text too; {@link #describeTableOrThrow}
-     *     fails instead
+     *     offset, the lag and the assigned member. If the group does not exist, the text says so. Use {@link #describeTableOrThrow} to get
+     *     an exception instead
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public String describeTable(String groupId) {
@@ -148,7 +148,7 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Like {@link #describeTable}, for a tool that must fail on a mistyped group id.
+     * Like {@link #describeTable}, but throws an exception if the group does not exist or cannot be read.
      *
      * @param groupId the group id
      * @return the table, followed by the details that could not be read, such as the log end of an offline partition
@@ -186,7 +186,7 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads the groups of every type with their members. Groups of Connect workers have members without partitions.
+     * Reads the groups of every type with their members. The members of a Connect worker group have no assigned partitions.
      *
      * @return the groups by id, in alphabetical order; a group that could not be described maps to a gap
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -252,9 +252,9 @@ public final class ConsumerGroups {
 
         /**
          * Makes {@link ConsumerGroups#observe} include share and Streams groups. For a share group, the committed offset is its start
-         * offset, and the lag is the lag that the brokers report from that offset. Both group types need kafka-clients 4.2; with an older
-         * client, they are reported as gaps. A group of a type that Quorate does not know yet is also reported as a gap. By default, only
-         * classic and consumer groups are read.
+         * offset, and the lag is the lag that the brokers report from that offset. Both group types need kafka-clients 4.2. With an older
+         * client, each such group is reported as a failed read, that is, as a {@link io.quorate.cluster.Gap}. A group of a type that
+         * Quorate does not know yet is also reported as a gap. By default, only classic and consumer groups are read.
          *
          * @return this builder
          */
@@ -264,9 +264,9 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Reads lag only for the groups that have, or may have, a commit or an assignment in one of these topics. For every other group,
-         * the partitions are unavailable and have a {@code NOT_ASKED} gap. That gap does not make the overall result partial. By default,
-         * lag is read for all groups.
+         * Reads lag only for the groups that have, or may have, a committed offset or an assignment in one of these topics. For every other
+         * group, {@link ConsumerGroup#partitions()} is unavailable with the reason {@link io.quorate.cluster.Gap.Kind#NOT_ASKED}. Skipping
+         * these groups does not make the overall result partial. By default, lag is read for all groups.
          *
          * @param topics their names
          * @return this builder
@@ -278,8 +278,8 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets a source of partition counts, for example the last poll of the cluster. A topic whose count is known need not be described.
-         * By default, every topic with committed offsets is described.
+         * Sets a source of partition counts, for example a recently observed cluster state. The reader need not describe a topic whose
+         * partition count is known. By default, every topic with committed offsets is described.
          *
          * @param known returns the partition count of a topic, or empty if it is unknown
          * @return this builder

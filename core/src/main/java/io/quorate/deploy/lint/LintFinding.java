@@ -45,7 +45,7 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
         return Level.valueOf(severity.name());
     }
 
-    /** {@return the place, and what will break} */
+    /** {@return the file and line, followed by the run-time consequence} */
     @Override
     public String message() {
         return place + ": " + breaks;

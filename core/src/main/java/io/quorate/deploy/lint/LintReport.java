@@ -8,12 +8,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of a lint: all problems, and what could not be read.
+ * The result of a lint: all problems, and the input that could not be read.
  *
  * @param findings the findings, sorted by file and line
  * @param unreadable the files or parts of files that could not be read or interpreted, with the reasons; they were not checked
  * @param nodes descriptions of the Kafka nodes found in the files
- * @param unknown values that cannot be determined from the files, such as secrets; they count as neither valid nor invalid
+ * @param unknown values that cannot be determined from the files, such as secrets; they are treated as neither valid nor invalid
  */
 public record LintReport(
         List<LintFinding> findings, List<Unreadable> unreadable, List<String> nodes, List<String> unknown) {
@@ -69,8 +69,8 @@ public record LintReport(
     }
 
     /**
-     * Returns the report as text: a line for each finding, and the totals. For a file with many findings, the first few of each rule are
-     * shown in full and the rest as line numbers, so that the report fits on a screen.
+     * Returns the report as text: a line for each finding, and the totals. For a file with many findings, only the first few findings of
+     * each rule are shown in full. The rest are shown as line numbers, so that the report fits on a screen.
      *
      * @return the text, which ends with a line break
      */

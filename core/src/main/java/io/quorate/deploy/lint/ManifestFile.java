@@ -4,8 +4,8 @@ package io.quorate.deploy.lint;
 /**
  * A file to be checked, as text.
  *
- * @param name its name: {@code .yaml}, {@code .yml} and {@code .json} are read as YAML, {@code .properties} as properties of a
- *     broker, {@code .env} as variables
+ * @param name the file name, whose extension determines the format. Files ending in {@code .yaml}, {@code .yml} or {@code .json} are read
+ *     as YAML. A {@code .properties} file is read as broker configs, and an {@code .env} file as environment variables
  * @param content its text
  */
 public record ManifestFile(String name, String content) {}

@@ -16,26 +16,27 @@ import java.util.OptionalInt;
  * reports what will break at run time (rules {@link LintRule#K01} to {@link LintRule#K34}).
  *
  * <ol>
- *   <li>Files are grouped as their tools group them: a Compose file with its override, all Kubernetes manifests together, and
- *       one properties file per machine. Files that list the same voters or the same ZooKeeper form one cluster.
- *   <li>Each Kafka service or pod becomes a node, with the properties that its image derives from variables or reads from a
+ *   <li>A Compose file is checked together with its override file, and all Kubernetes manifests are checked together. Each properties file
+ *       is assumed to describe one machine. Files that list the same voters or the same ZooKeeper form one cluster.
+ *   <li>Each Kafka service or pod is checked as one node. The node has the properties that its image derives from variables or reads from a
  *       mounted file.
  *   <li>Values that are not in the files (secrets, shell variables, files that were not passed) are unknown, and are never
  *       reported as errors.
- *   <li>Anything that may be a node but could not be interpreted is listed in {@link LintReport#unreadable()}, and the report
- *       is then not clean.
+ *   <li>Any input that may define a Kafka node but could not be interpreted is listed in {@link LintReport#unreadable()}, and the report is
+ *       then not clean.
  * </ol>
  *
  * <p>Services of one Compose file that name different controllers or ZooKeepers are separate clusters. If each of these clusters has fewer
  * brokers than its replication factor, they were probably meant to form one cluster, and the lint reports an error.
  *
- * <p>The lint reports a problem with ports or machines only if the files prove the mistake. K05 reports that a voter's port is missing from
- * its Kubernetes Service only if that Service is in the files and is not headless. If a properties file puts several voters on one machine,
- * K08 reports only a warning, because that layout is usual for development.
+ * <p>The lint reports a problem with ports or machines only if the files prove the mistake. {@link LintRule#K05} reports a voter whose port
+ * is missing from its Kubernetes Service. This check applies only if the Service is defined in the files and is not headless. If a
+ * properties file puts several voters on one machine, {@link LintRule#K08} reports only a warning, because that layout is usual for
+ * development.
  *
- * <p>K09 reports a listener that is advertised as {@code localhost} on a port that Compose does not publish. The rule applies only if the
- * cluster publishes at least one listener and the broker has no other listener that is reachable from the host. It does not apply if the
- * broker uses host networking, if its ports come from variables, or if another service publishes the port.
+ * <p>{@link LintRule#K09} reports a listener that is advertised as {@code localhost} on a port that Compose does not publish. The rule
+ * applies only if the cluster publishes at least one listener and the broker has no other listener that is reachable from the host. It does
+ * not apply if the broker uses host networking, if its ports come from variables, or if another service publishes the port.
  */
 public final class ManifestLint {
     /** Some editors put it before a text, and some readers leave it there. */
