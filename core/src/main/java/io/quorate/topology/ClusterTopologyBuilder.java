@@ -224,8 +224,9 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Assigns the nodes added so far to racks, round-robin, separately for controllers and brokers. If not set, each node
-     * keeps its own rack. In a {@linkplain ClusterTopology#changeFrom change}, remaining nodes keep the rack that they have.
+     * Assigns the nodes added so far to racks, round-robin, separately for controllers, brokers and combined nodes. If not set, each node
+     * keeps its own rack. When you {@linkplain ClusterTopology#changeFrom change an existing cluster}, the nodes that stay in the cluster
+     * keep their current racks.
      *
      * @param racks the racks
      * @return this builder
@@ -292,7 +293,7 @@ public final class ClusterTopologyBuilder {
      *
      * <p>{@link #build()} refuses a key that exists only in other Kafka releases. It also refuses a key that looks like a misspelled Kafka
      * key, unless the declared release is newer than all releases that Quorate knows. Any other unknown key is accepted, and
-     * {@link ClusterTopology#check()} warns of it. If an unknown key holds a secret, its value must refer to a config provider.
+     * {@link ClusterTopology#check()} warns of it. If an unknown key configures a secret, its value must refer to a config provider.
      *
      * @param key a property of the release's brokers, or of a plugin
      * @param value its value

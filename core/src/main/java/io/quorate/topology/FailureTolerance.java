@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The failures that a cluster tolerates. Results describe the worst case: the worst choice of failed nodes, and the partition that they
- * affect most. A topic with enough partitions will have a partition with replicas on exactly those nodes. The calculation assumes that
- * topics use the topology's defaults, and that Kafka spreads replicas over racks as evenly as the rack sizes allow.
+ * The failures that a cluster tolerates. Results assume the worst combination of failed nodes, and describe the partition that is affected
+ * most. A topic with enough partitions will have a partition with replicas on exactly those nodes. The calculation assumes that topics use
+ * the topology's defaults, and that Kafka spreads replicas over racks as evenly as the rack sizes allow.
  *
  * <ol>
  *   <li>Writes with {@code acks=all} continue while each partition keeps {@code min.insync.replicas} of its replicas. If a broker is lost,
  *       writes also need the controller quorum to elect leaders and shrink the ISR.
  *   <li>If the ISR was full before the failure, acknowledged records survive as long as one replica remains. Whatever the size of the ISR,
- *       they survive if fewer than {@code min.insync.replicas} replicas are lost.
+ *       acknowledged records survive if fewer than {@code min.insync.replicas} replicas are lost.
  *   <li>The quorum is kept while more than half of the controllers are left.
  * </ol>
  */
@@ -125,11 +125,7 @@ public final class FailureTolerance {
                 .count();
     }
 
-    /**
-     * Returns the outcomes of standard runbook scenarios: the loss of 1 to 3 brokers, of 1 and 2 dedicated controllers, and of one rack.
-     *
-     * @return outcomes by loss, in that order
-     */
+    /** {@return the outcomes of losing 1 to 3 brokers, 1 and 2 dedicated controllers, and one rack, in that order} */
     public Map<Losses, Outcome> rows() {
         Map<Losses, Outcome> rows = new LinkedHashMap<>();
         int brokers = topology.brokers().size();

@@ -15,9 +15,9 @@ public enum LeaderFailover {
      */
     USUAL,
     /**
-     * Partitions get new leaders after about 2 s, or after 3 to 4 s if the broker was the active controller as well. A broker that hangs
-     * for about 2 s or more, such as in a long garbage collection or while its virtual machine is moved, is fenced: it loses its
-     * leaderships and catches up afterwards.
+     * Partitions get new leaders after about 2 s, or after 3 to 4 s if the broker was the active controller as well. The controller also
+     * fences a broker that only hangs for about 2 s or more, for example in a long garbage collection or a virtual machine migration. That
+     * broker loses its leaderships and has to catch up afterwards.
      */
     FAST;
 

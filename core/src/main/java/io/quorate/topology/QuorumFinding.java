@@ -83,7 +83,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
     }
 
     /**
-     * There are only two racks, so one holds at least half of the controllers and the quorum does not survive its loss.
+     * There are only two racks, so one rack has at least half of the controllers. The quorum does not survive the loss of that rack.
      *
      * @param racks the racks
      */
@@ -111,10 +111,10 @@ public sealed interface QuorumFinding extends TopologyFinding {
     }
 
     /**
-     * A rack has too many of the controllers.
+     * A rack has at least half of the controllers, so the quorum does not survive the loss of that rack.
      *
      * @param rack the rack
-     * @param count the number of controllers
+     * @param count the number of controllers in that rack
      * @param of the total number of controllers
      */
     record ControllersInOneRack(String rack, int count, int of) implements QuorumFinding {

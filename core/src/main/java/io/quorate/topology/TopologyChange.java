@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A planned change to an existing cluster, as returned by {@link ClusterTopology#changeFrom}. It holds the topology from which to generate
- * the new files, and the ordered steps. This class executes no step: you start and stop nodes yourself, and run the other steps with
- * {@code Reassignments} and {@code Upgrades}. Immutable and thread-safe.
+ * A planned change to an existing cluster, as returned by {@link ClusterTopology#changeFrom}. It contains the topology from which to
+ * generate the new files, and the ordered steps. This class executes no step: you start and stop nodes yourself, and run the other steps
+ * with {@code Reassignments} and {@code Upgrades}. Immutable and thread-safe.
  */
 public final class TopologyChange {
     /** What a step does. */
@@ -146,11 +146,12 @@ public final class TopologyChange {
     }
 
     /**
-     * Returns the properties that the restart sets in a node's file. {@code UpgradeRequest.restartFor(change)} applies them.
+     * Returns the properties that the {@link Action#RESTART} step sets in a node's properties file.
+     * {@code UpgradeRequest.restartFor(change)} applies them.
      *
-     * <p>A key that has a dynamic value is left out. Brokers report neither secrets nor the settings of plugins, so a change to those
-     * settings alone causes no restart. If the node restarts for another reason, the result includes {@code super.users} and every secret
-     * or plugin setting that the topology declares as a property.
+     * <p>The result omits keys that have a dynamic config value. Brokers report neither secrets nor the settings of plugins, so a change to
+     * those settings alone causes no restart. If the node restarts for another reason, the result includes {@code super.users} and every
+     * secret or plugin setting that the topology declares as a property.
      *
      * <p>The settings of some nodes, such as dedicated controllers, cannot be read. For such a node, the result has the keys that change on
      * the other nodes, except for addresses and log dirs.
@@ -164,7 +165,7 @@ public final class TopologyChange {
     }
 
     /**
-     * Returns the properties that the restart removes from a node's file, because the topology does not declare them.
+     * Returns the properties that the restart step removes from a node's properties file, because the topology does not declare them.
      *
      * @param nodeId the node
      * @return the keys; empty if the node is not restarted

@@ -90,12 +90,12 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
         return new TopologyComparison(topology, live).compare();
     }
 
-    /** {@return whether the cluster was read completely and matches the topology, so that there is neither a difference nor a gap} */
+    /** {@return whether the cluster was read completely and matches the topology} */
     public boolean isEmpty() {
         return differences.isEmpty() && gaps.isEmpty();
     }
 
-    /** {@return the comparison as text; a line for each difference and each gap} */
+    /** {@return the comparison as text, with a line for each difference and for each part of the cluster that could not be read} */
     public String describe() {
         if (isEmpty()) {
             return "The cluster matches the declared topology.";

@@ -138,11 +138,7 @@ public final class TopologyNode {
         return storage;
     }
 
-    /**
-     * Returns the id of the node's metadata log dir.
-     *
-     * @return the id with which the initial voters of a dynamic quorum are formatted, or empty
-     */
+    /** {@return the id of the node's metadata log dir, or empty} The initial voters of a dynamic quorum are formatted with this id. */
     public Optional<Uuid> directoryId() {
         return directoryId;
     }

@@ -22,7 +22,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param notInProgress the partitions that had no reassignment to cancel
  * @param failures the cancellations that were refused, failed, could not be confirmed, or came after the reassignment had completed
  * @param throttles the unused throttles on the topics and brokers of the cancelled reassignments. These throttles are still set, because
- *     their owner may be about to start more reassignments; {@link io.quorate.reassignment.throttle.ThrottleJanitor#sweep} removes them
+ *     the client that set them may be about to start more reassignments. To remove the throttles, use
+ *     {@link io.quorate.reassignment.throttle.ThrottleJanitor#sweep}
  */
 public record CancellationResult(
         List<TopicPartition> cancelled,

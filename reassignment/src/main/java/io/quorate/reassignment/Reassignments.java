@@ -51,14 +51,15 @@ import org.apache.kafka.common.TopicPartition;
  * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofDays(3)).requireSuccess();
  * }</pre>
  *
- * <p>Each setting returns a new instance, and applies to both reassignment plans and durability plans. For timeouts and other settings, use
- * {@link ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
+ * <p>Each setting returns a new instance, and applies to both reassignment plans and {@linkplain DurabilityPlan durability plans}. For
+ * timeouts and other settings, use {@link ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take
+ * the same plans.
  *
- * <p>A plan is refused if it gives a replica or leadership to a broker whose retention time, retention size or cleanup policy would delete
- * records that the leader keeps; see {@link ReassignmentRequest.Builder#allowDataLossOn}. If these settings differ but would delete no
- * existing record, the plan only has a warning. Unreadable configs or offsets do not make this check fail. A run repeats the check while it
- * moves replicas, using settings that are up to a minute old. If the check fails, the run cancels its copies and stops. A rollback is not
- * checked.
+ * <p>A broker can have a different retention time, retention size or cleanup policy than a partition's leader. If the broker would
+ * therefore delete records that the leader keeps, a plan that gives the broker a replica or leadership is refused. To accept the loss, use
+ * {@link ReassignmentRequest.Builder#allowDataLossOn}. If the broker would delete no existing record, the plan only has a warning.
+ * Unreadable configs or offsets do not make this check fail. A run (one execution of a plan) repeats the check while it moves replicas,
+ * using configs that are up to a minute old. If the check fails, the run cancels its reassignments and stops. A rollback is not checked.
  *
  * <p>Needs Kafka 2.4. Immutable and thread-safe.
  */
@@ -120,7 +121,8 @@ public final class Reassignments {
     /**
      * Sets the hours in which runs may change the cluster. If not set, all day.
      *
-     * @param window the allowed hours. Outside these hours, nothing is started, and running copies are throttled even if no throttle is set
+     * @param window the allowed hours. Outside these hours, a run starts no move, and throttles its moves in progress even if
+     *     {@link #throttle(DataRate)} was not called
      * @return a copy with this setting
      */
     public Reassignments window(TimeWindow window) {
@@ -193,13 +195,13 @@ public final class Reassignments {
      * and the same moves, except for the moves of deleted topics. A run that empties a broker or a log dir also moves the replicas that
      * were created there after planning.
      *
-     * <p>A topic filter is stored as the names of the topics that it matched, so topics that were created later are out of scope. Some
+     * <p>A topic filter is stored as the names of the topics that it matched, so the plan excludes topics that were created later. Some
      * goals, such as a decommission, cover whole brokers. A plan with such a goal and a filter is refused if a new topic has replicas on
      * those brokers, because the original filter might have matched the new topic.
      *
      * @param json the result of {@link ReassignmentPlan#toJson()}
-     * @return the plan, with the same fingerprint. It has problems if the cluster could not be read completely, or a receiving broker would
-     *     delete records
+     * @return the plan, with the same {@link ReassignmentPlan#fingerprint()}. The plan has problems if the cluster could not be read
+     *     completely, or if the retention or cleanup policy of a receiving broker would delete existing records
      * @throws io.quorate.result.PlanChangedException if a partition or a receiving broker has changed, or the moves no longer reach the
      *     goal
      * @throws IllegalArgumentException if it is not the JSON of an executable reassignment plan
@@ -212,7 +214,8 @@ public final class Reassignments {
      * Reads back a durability plan that another process made, and checks it against the cluster. Changes nothing.
      *
      * @param json the result of {@link DurabilityPlan#toJson()}
-     * @return the plan, with the same fingerprint unless one of its topics was deleted; or a plan with problems
+     * @return the plan, which has problems if it cannot be run. Otherwise, its fingerprint is unchanged unless one of its topics was
+     *     deleted
      * @throws io.quorate.result.PlanChangedException if the policy now needs other steps
      * @throws IllegalArgumentException if it is not the JSON of an executable durability plan
      */
@@ -233,7 +236,7 @@ public final class Reassignments {
      * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
      * @throws IllegalArgumentException if a throttle is below 1 MB/s
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal
-     * @throws io.quorate.claim.ClaimException if another tool has claimed one of its brokers, or claims are unreadable
+     * @throws io.quorate.claim.ClaimException if another tool has locked a broker of the plan, or the locks cannot be read
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public ReassignmentExecution start(ReassignmentPlan plan) {
@@ -261,21 +264,24 @@ public final class Reassignments {
     }
 
     /**
-     * Resumes a run that was killed, was detached or has failed, using only the {@linkplain #journal journal}. The run keeps its goal, its
-     * id and any moves that it redirected to other brokers. A run that was being cancelled continues its rollback. The run also keeps its
-     * throttle and time window, unless this instance sets new ones. The admission limits always come from this instance. To abandon the
-     * run, or to continue after an {@code INCOMPLETE} result, make a new plan. This method throws the same exceptions as
+     * Resumes an unfinished run, using only the {@linkplain #journal journal}. A run is unfinished if it failed, its process was killed, or
+     * its handle was {@linkplain ReassignmentExecution#close closed} early. The run keeps its goal, its id and any moves that it redirected
+     * to other brokers. A run that was being cancelled continues its rollback. The run also keeps its throttle and time window, unless this
+     * instance sets new ones. The {@linkplain #limits(AdmissionLimits) limits} always come from this instance. To abandon the run, or to
+     * continue after an {@code INCOMPLETE} result, make a new plan. This method throws the same exceptions as
      * {@link #start(ReassignmentPlan)}.
      *
-     * <p>A run claims its brokers, so that other Quorate tools leave them alone. This method blocks until the claims of a killed process
-     * have expired (30 s by default). {@code start} blocks in the same way while the journal has an unfinished run. The run is refused if a
-     * claim is renewed during the wait, or has more than 5 minutes left.
+     * <p>If {@linkplain io.quorate.claim.Claims claims} (expiring locks) are enabled, a run claims its brokers, so that other Quorate tools
+     * leave them alone. This method blocks until the claims of a killed process have expired, which takes up to 30 s by default.
+     * {@code start} blocks in the same way while the journal has an unfinished run. Both methods throw {@code ClaimException} if a
+     * conflicting claim is renewed during the wait, or expires in more than 5 minutes.
      *
      * <p>If there is no run to resume, this method cleans up the throttles and cordons that earlier runs had to leave on offline brokers.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
-     * @throws io.quorate.reassignment.execute.PlanRejectedException if the run is a durability run, or has just ended
+     * @throws io.quorate.reassignment.execute.PlanRejectedException if the run must be resumed with {@link #resumeDurability()}, or another
+     *     process has just ended the run
      */
     public Optional<ReassignmentExecution> resume() {
         return executor().resume();
@@ -285,8 +291,9 @@ public final class Reassignments {
      * Resumes a durability run that was interrupted while it moved replicas, using only the journal. A run that was interrupted in any
      * other step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
      *
-     * <p>Copies to a dead broker are redirected to another broker. If the dead broker already holds fully copied replicas, the run is
-     * refused. In that case, start the broker and resume, or decommission it with the same journal and plan again.
+     * <p>If a broker has died while receiving replicas, the run copies those replicas to another broker. If the dead broker already hosts
+     * fully copied replicas, the run cannot be resumed until you start the broker. Alternatively, decommission the broker, using the same
+     * journal, and make a new durability plan.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
@@ -323,9 +330,10 @@ public final class Reassignments {
      * Cancels reassignments, whoever started them: the partitions go back to their original replicas. To stop a run of your own, use {@link
      * ReassignmentExecution#cancel()}.
      *
-     * <p>A reassignment is left alone if it now has another target, or if fewer than {@code min.insync.replicas} of the original replicas
-     * are in sync. No throttle is changed; the result lists the throttles that remain. Needs {@code ALTER} on the cluster and
-     * {@code DESCRIBE} on the topics, and uses {@code DESCRIBE_CONFIGS} on the cluster and the topics.
+     * <p>A reassignment is not cancelled if its target replicas have changed since it was listed, or if fewer than
+     * {@code min.insync.replicas} of the original replicas are in sync. No throttle is changed; the result lists the throttles that remain.
+     * Needs {@code ALTER} on the cluster and {@code DESCRIBE} on the topics, and uses {@code DESCRIBE_CONFIGS} on the cluster and the
+     * topics.
      *
      * <p>With too few original replicas in sync, a cancellation would block producers, or cause an unclean leader election if the topic
      * allows one. If {@code min.insync.replicas} cannot be read, all original replicas must be in sync. Kafka does not restore the order of

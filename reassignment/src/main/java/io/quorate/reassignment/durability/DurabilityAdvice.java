@@ -131,8 +131,8 @@ public sealed interface DurabilityAdvice extends Finding {
 
     /**
      * A broker overrides {@code min.insync.replicas} with a value that is too low. The override takes precedence over the cluster default
-     * in the partitions that this broker leads, unless their topic sets a value. A run changes the override only if the run also has to
-     * raise the default.
+     * in the partitions that this broker leads, unless the topic has its own value. Running the plan changes the override only if the plan
+     * also raises the cluster default.
      *
      * @param nodeId the broker
      * @param value the current value
@@ -172,7 +172,8 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * The run would be refused now, because another tool has claimed a node, or claims are unreadable.
+     * The plan cannot be started now, because another tool has a {@linkplain io.quorate.claim.Claims claim} (an expiring lock) on a node,
+     * or because the claims cannot be read.
      *
      * @param reason the claims or the error, and what to do
      */

@@ -23,9 +23,10 @@ import java.util.stream.Collectors;
 /**
  * The checks of a cluster against a policy. They use the observed state, not the intended result of a plan.
  *
- * <p>Before Kafka 3.7, a higher default {@code min.insync.replicas} can make new topics reject writes. In that case, the checklist does not
- * require the higher default. The line for {@code min.insync.replicas} then checks only the existing topics, including topics that were
- * created during a run, and describes the remaining work.
+ * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. If raising the cluster
+ * default would have that effect on new topics, the checklist does not require the higher default. The line for {@code min.insync.replicas}
+ * then checks only the existing topics, including topics that were created while a plan ran. The line also names the broker configs that
+ * you must change before the default can be raised.
  *
  * @param lines one line per check; a check that could not be evaluated is not met
  */

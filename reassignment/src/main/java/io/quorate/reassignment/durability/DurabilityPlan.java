@@ -90,7 +90,10 @@ public final class DurabilityPlan implements Plan {
         return steps.isEmpty() && problems.isEmpty();
     }
 
-    /** {@return whether a step affects every topic of a broker or of the cluster, so that the plan is refused if topics are hidden} */
+    /**
+     * {@return whether a step affects every topic of a broker or of the cluster} Such a plan is refused unless the principal is authorized
+     * to describe all topics.
+     */
     public boolean needsAllTopics() {
         return needAllTopics(steps);
     }
@@ -191,10 +194,8 @@ public final class DurabilityPlan implements Plan {
     }
 
     /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code steps}, {@code bytes}, {@code problems}, {@code advice} and any
-     * {@code notes}. See {@code docs/json.md}. {@code Reassignments.restoreDurabilityPlan} reads it back.
-     *
-     * @return the JSON
+     * {@return the plan as a JSON object with {@code clusterId}, {@code steps}, {@code bytes}, {@code problems}, {@code advice} and any
+     * {@code notes}} See {@code docs/json.md}. {@code Reassignments.restoreDurabilityPlan} reads the JSON back.
      */
     @Override
     public String toJson() {

@@ -39,10 +39,10 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>The partitions of all topics, internal ones too, get the replicas they lack. Existing replicas are kept.
  *   <li>The run waits until every replica is in the ISR.
  *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default. Raising it earlier would stop every
- *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the default is left alone while brokers would
- *       create topics with fewer replicas than the new value, because those topics would reject {@code acks=all} writes.
- *   <li>Where the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, any {@code min.insync.replicas} above the policy's value
- *       is lowered. Only then are replicas removed, because the reverse order would block producers.
+ *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the default is not raised if new topics would
+ *       get fewer replicas than the new value. Such topics would reject {@code acks=all} writes.
+ *   <li>If the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, any {@code min.insync.replicas} above the policy's value is
+ *       lowered. Only then are replicas removed, because the reverse order would block producers.
  *   <li>Preferred leaders are spread and elected.
  * </ol>
  *
@@ -85,8 +85,9 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Plans the steps. Changes nothing. If a receiving broker retains fewer records than the leader, the plan only gets a note, because a
-     * cluster state does not show whether existing records would be deleted. The run checks the records before it starts.
+     * Plans the steps. Changes nothing. A broker that receives a replica may have a stricter retention or cleanup policy than the leader.
+     * This method only adds a note about such a broker, because {@code state} does not show whether existing records would be deleted. The
+     * executor checks for that loss before it starts the plan.
      *
      * @param state the observed cluster state, with all sections
      * @return the plan, which has problems if it cannot be run
@@ -100,8 +101,8 @@ public final class DurabilityPlanner {
      * Changes nothing.
      *
      * @param state the observed cluster state, with all sections
-     * @param oldestRecords gives the time of the first record of each partition where it is known; called only if a receiving broker
-     *     retains fewer records than the leader
+     * @param oldestRecords returns the timestamp of the first record of each partition, if known. The function is called only if a
+     *     receiving broker has a stricter retention or cleanup policy than the leader
      * @return the plan, which has problems if it cannot be run
      */
     public DurabilityPlan plan(

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicas, {@code min.insync.replicas} and controllers that a cluster should have.
  *
- * <p>Immutable. The default is {@code DurabilityPolicy.builder().build()}: three replicas, two of them in sync before a
- * write is acknowledged, three controllers, for all topics, including internal ones.
+ * <p>Immutable. The default is {@code DurabilityPolicy.builder().build()}. It requires three controllers. For all topics, including
+ * internal topics, it requires three replicas and {@code min.insync.replicas=2}.
  *
- * <p>A topic is hidden if the principal may not describe it. If topics are hidden, or their visibility cannot be checked, a policy that
- * retires a node or raises the default {@code min.insync.replicas} is refused. Any other policy is applied to the visible topics, but its
- * checklist is not met if the policy might cover a hidden topic.
+ * <p>The principal might not be authorized to describe every topic. A plan that retires a node or raises the default
+ * {@code min.insync.replicas} affects all topics, so it is refused unless Quorate can confirm that all topics are visible. Any other plan
+ * changes only the visible topics. If the policy might also cover a topic that is not visible, the {@link DurabilityChecklist} reports that
+ * the policy is not met.
  *
  * <p>The planner must be able to read the broker configs and, with KRaft, the quorum. With ZooKeeper, a plan has no quorum steps.
  */
@@ -61,11 +62,7 @@ public final class DurabilityPolicy {
         return replicationFactor;
     }
 
-    /**
-     * Returns how many replicas should have a record before it is acknowledged ({@code acks=all}).
-     *
-     * @return 1 or more, and smaller than the replication factor
-     */
+    /** {@return the required {@code min.insync.replicas}, which is at least 1 and smaller than the replication factor} */
     public int minInSyncReplicas() {
         return minInSyncReplicas;
     }
@@ -105,7 +102,7 @@ public final class DurabilityPolicy {
         return retired;
     }
 
-    /** {@return the brokers that may delete records which they receive} */
+    /** {@return the brokers that may receive replicas even if their retention or cleanup policy would delete existing records} */
     public Set<Integer> dataLossAllowedOn() {
         return dataLossAllowedOn;
     }
@@ -177,8 +174,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Also lowers values: partitions with more replicas than the replication factor lose the extra ones, after any
-         * higher {@code min.insync.replicas} has been lowered. If not set, values are only raised.
+         * Makes the plan also lower values that exceed the policy. The plan first lowers {@code min.insync.replicas}, and then removes the
+         * extra replicas. If not set, values are only raised.
          *
          * @return this builder
          */
@@ -211,8 +208,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets a controller's endpoint. Needed for controllers that are not brokers, because the cluster only reports
-         * the endpoints of voters. If not set, it is taken from the node's own broker configs.
+         * Sets a controller's endpoint. Needed for controllers that are not brokers, because the cluster only reports the endpoints of
+         * voters. If not set, the endpoint is taken from the node's own broker configs.
          *
          * @param nodeId the controller's node id
          * @param endpoint its controller listener
@@ -225,8 +222,9 @@ public final class DurabilityPolicy {
 
         /**
          * Names permanently removed nodes, such as a broker that was emptied and stopped. The run unregisters them and removes them from
-         * the quorum's voters. A node that still runs or hosts replicas is left alone, and the checklist is then not met. If not set, none.
-         * Before Kafka 4.0, a stopped broker is indistinguishable from an unregistered one, so every plan repeats the step.
+         * the quorum's voters. A node that still runs or hosts replicas is left alone, and the {@link DurabilityChecklist} is then not met.
+         * If not set, no node is retired. Before Kafka 4.0, a stopped broker is indistinguishable from an unregistered broker, so every new
+         * plan unregisters these nodes again.
          *
          * @param nodeIds their node ids
          * @return this builder

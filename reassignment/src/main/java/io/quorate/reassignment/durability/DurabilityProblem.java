@@ -139,8 +139,8 @@ public sealed interface DurabilityProblem extends Finding {
      * A partition has no leader, so it cannot be copied.
      *
      * @param partition the partition
-     * @param candidates the brokers that could lead the partition, one of which must come back. These are the first non-empty list among
-     *     the eligible leader replicas (ELR), the last known ELR and the ISR
+     * @param candidates the brokers that could lead the partition, one of which must come back. These are the eligible leader replicas
+     *     (ELR). If the ELR is empty, the last known ELR is used. If both are empty, the ISR is used
      */
     record OfflinePartition(TopicPartition partition, List<Integer> candidates) implements DurabilityProblem {
         /** Copies the ids. */
@@ -206,7 +206,7 @@ public sealed interface DurabilityProblem extends Finding {
      *
      * @param nodeId the broker
      * @param path the log dir
-     * @param needed the bytes that may be copied into it, plus a reserve
+     * @param needed the bytes that may be copied into the log dir, plus headroom for records that are produced meanwhile
      * @param usable the free bytes; -1 if the broker does not report them
      */
     record NotEnoughDisk(int nodeId, String path, long needed, long usable) implements DurabilityProblem {

@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
  * Unregisters a retired broker, and removes it from the quorum's voters.
  *
  * @param nodeId the node
- * @param voter the metadata log directory id of its voter entry; empty if it is not a voter
+ * @param voter the directory id under which the node is listed as a voter; empty if the node is not a voter
  */
 public record ForgetNode(int nodeId, Optional<Uuid> voter) implements DurabilityStep {
     @Override

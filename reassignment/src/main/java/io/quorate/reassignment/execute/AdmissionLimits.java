@@ -12,17 +12,17 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Limits on how much a run copies at the same time. The limits make a run gentler or faster; no value makes it unsafe.
+ * Limits on how much data a reassignment run copies at the same time. The limits affect load and speed, but not safety.
  *
  * <p>By default, a throttled run has extra limits for large replicas, because a copy never finishes if its share of the throttle is below
  * the partition's write rate. A replica is large if copying it at the full throttle takes at least two seconds and at least one poll
  * interval.
  *
- * <p>The run copies at most three large replicas to or from a broker at a time, or one for each 50 MB/s of the throttle if that number is
- * higher. It starts no further large copy on a broker while newly produced records use an eighth or more of the broker's throttle. After
- * starting a copy that needs a minute or more, the run measures the write rate for 15 s before it adds another large copy on the same
- * brokers. Setting {@code replicasIntoBroker}, {@code replicasOutOfBroker}, {@code partitionsInFlight} or {@code bytesIntoBroker} turns
- * these extra limits off.
+ * <p>The run copies at most three large replicas to or from a broker at a time. With a throttle above 150 MB/s, the limit is instead one
+ * large replica for each 50 MB/s. The run starts no further large copy on a broker while newly produced records use an eighth or more of
+ * the broker's throttle. After starting a copy that needs a minute or more, the run measures the write rate for 15 s before it adds another
+ * large copy on the same brokers. Setting {@code replicasIntoBroker}, {@code replicasOutOfBroker}, {@code partitionsInFlight} or
+ * {@code bytesIntoBroker} turns these extra limits off.
  */
 public final class AdmissionLimits {
     private final Slots slots;
@@ -32,7 +32,10 @@ public final class AdmissionLimits {
     private final Order order;
     private final boolean oneTopicAtATime;
 
-    /** The order of moves with the same priority. Repairs always come first, and under-replicated partitions last. */
+    /**
+     * The order of moves with the same priority. A partition has the highest priority if it has a replica on a lost broker and its ISR is
+     * at or below {@code min.insync.replicas}. A partition that is under-replicated without having lost a broker has the lowest priority.
+     */
     public enum Order {
         /** Small partitions first, so that many finish early. */
         SMALL_FIRST,
@@ -96,9 +99,9 @@ public final class AdmissionLimits {
         private Builder() {}
 
         /**
-         * Sets how many replicas are copied to one broker at a time, however small they are. If not set, the limit is 20, and a replica
-         * below 64 MiB counts as a fraction, in proportion to its size. This default does not count replicas of up to 1 MiB, which need
-         * only one fetch. A throttled run has a {@linkplain AdmissionLimits lower default} for large replicas.
+         * Sets how many replicas are copied to one broker at a time, however small they are. If not set, the limit is 20, and replicas
+         * below 64 MiB are weighted by size. For example, a replica of 32 MiB uses half of one of the 20 slots. Replicas of up to 1 MiB use
+         * no slot, because they need only one fetch. A throttled run has a {@linkplain AdmissionLimits lower default} for large replicas.
          *
          * @param replicas 1 or more
          * @return this builder
@@ -111,8 +114,8 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many replicas are copied from one broker, the leader, at a time, however small they are. If not set, 20,
-         * counted as for {@link #replicasIntoBroker}.
+         * Sets how many replicas are copied from one broker, the leader, at a time, however small they are. If not set, the limit is 20,
+         * and small replicas are weighted as described for {@link #replicasIntoBroker}.
          *
          * @param replicas 1 or more
          * @return this builder
@@ -140,7 +143,7 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Limits the bytes in flight to one broker. One partition is always admitted, however large. If not set, only count limits apply.
+         * Limits the bytes in flight to one broker. A single partition may exceed the limit. If not set, bytes are not limited.
          *
          * @param bytes 1 or more
          * @return this builder
@@ -170,7 +173,8 @@ public final class AdmissionLimits {
 
         /**
          * Adds all new replicas of a partition at once. They then all fetch from the leader at the same time. If not set, a partition
-         * larger than 1 MiB gets one new replica at a time, if its replication factor allows that.
+         * larger than 1 MiB gets one new replica at a time. Replicas on unusable brokers, such as offline brokers, are always replaced
+         * together.
          *
          * @return this builder
          */

@@ -69,9 +69,9 @@ public final class DurabilityExecution implements AutoCloseable {
     }
 
     /**
-     * Detaches from an unfinished run: moves in flight continue in Kafka, and no further step starts. Planning and running again finishes
-     * the rest. Returns when the run has released the journal, as {@link ReassignmentExecution#close} does. Does nothing if the run has
-     * ended.
+     * Detaches from an unfinished run: moves in flight continue in Kafka, and no further step starts. To finish the remaining steps, make a
+     * new plan and start it. Like {@link ReassignmentExecution#close}, this method blocks until the run has released its journal. Does
+     * nothing if the run has ended.
      */
     @Override
     public void close() {

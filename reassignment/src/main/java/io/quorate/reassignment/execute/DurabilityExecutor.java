@@ -44,10 +44,10 @@ import org.apache.kafka.common.TopicPartition;
  * }
  * }</pre>
  *
- * <p>Replicas are moved as by {@link ReassignmentExecutor}: with limits, under a throttle if there is one, while the rest of the cluster is
- * healthy. Each step observes the cluster first, skips completed changes, takes over the reassignments in flight, and makes the remaining
- * changes. So a run can be interrupted at any moment: planning again and running the new plan finishes the job. Thread-safe. The caller
- * owns {@code Admin} and must not close it before the run has ended.
+ * <p>A {@link ReassignmentExecutor} moves the replicas. It applies the concurrency limits and any throttle, and starts moves only while the
+ * rest of the cluster is healthy. Each step observes the cluster first, skips completed changes, takes over the reassignments in flight,
+ * and makes the remaining changes. So a run can be interrupted at any moment: planning again and running the new plan finishes the job.
+ * Thread-safe. The caller owns {@code Admin} and must not close it before the run has ended.
  *
  * <p>Needs Kafka 2.4, and KRaft 3.9 to add controllers to the quorum (KIP-853).
  */
@@ -102,10 +102,11 @@ public final class DurabilityExecutor {
      *
      * @param plan the plan to execute
      * @return the handle
-     * @throws PlanRejectedException if the plan has problems, has a receiving broker that would delete records, or
-     *     {@linkplain DurabilityPlan#needsAllTopics needs} topics that are hidden
+     * @throws PlanRejectedException if the plan has problems, or the retention or cleanup policy of a receiving broker would delete
+     *     existing records. Also thrown if the plan {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal is not
+     *     authorized to describe them all
      * @throws StalePlanException if the plan is for another cluster
-     * @throws io.quorate.claim.ClaimException if another tool has claimed a node, or claims are unreadable
+     * @throws io.quorate.claim.ClaimException if another tool has locked a node, or the locks cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public DurabilityExecution start(DurabilityPlan plan) {
@@ -261,8 +262,8 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Sets how many partitions are reassigned at the same time. If not set, 500; lower limits apply to large partitions
-         * ({@link AdmissionLimits}).
+         * Sets how many partitions are reassigned at the same time. If not set, the limit is 2,000 partitions, of which 500 may be larger
+         * than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker.
          *
          * @param partitions 1 or more
          * @return this builder
@@ -286,8 +287,9 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Configures other settings of replica moves: the journal that lets another process restore the throttle, a time window (which
-         * holds back every step), limits, and a listener for moves. If not set, the defaults of {@link ReassignmentExecutor}.
+         * Configures other settings of replica moves, such as the journal, the time window, the limits and a listener. A journal lets
+         * another process restore the throttle configs after a crash. A time window applies to every step of the plan, not only to replica
+         * moves. If not set, the defaults of {@link ReassignmentExecutor} apply.
          *
          * @param more configures the builder of the executor that moves the replicas
          * @return this builder

@@ -46,9 +46,9 @@ public record DurabilityResult(
     }
 
     /**
-     * Throws if a step of the plan failed, or the final state of a completed run could not be read. It does not throw for a run that the
-     * caller stopped, or for a checklist line that the plan could not meet, such as the size of a static quorum: use
-     * {@link #requireSuccess()} to require the whole policy.
+     * Throws if a step of the plan failed, or the final state of a completed run could not be read. This method does not throw if the
+     * caller stopped the run. It also does not throw if the plan could not meet a part of the policy, for example because a static quorum
+     * cannot grow. To require the whole policy, use {@link #requireSuccess()}.
      *
      * @return this result
      * @throws KafkaOperationException with the reason for the failure
@@ -76,10 +76,8 @@ public record DurabilityResult(
     }
 
     /**
-     * Returns the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code took}, {@code checklist} and
-     * {@code failure}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code took}, {@code checklist} and
+     * {@code failure}} See {@code docs/json.md}.
      */
     @Override
     public String toJson() {

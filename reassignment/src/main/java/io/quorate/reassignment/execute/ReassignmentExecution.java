@@ -58,18 +58,19 @@ public final class ReassignmentExecution implements AutoCloseable {
     }
 
     /**
-     * Requests a rollback: moves in flight are cancelled, then every moved partition returns to its original replicas, in their original
-     * order, under the same limits and checks. A move is not cancelled while too few original replicas are in sync, because the partition
-     * would lose its leader. Such a move continues, and is rolled back as soon as a rollback is safe. Returns immediately; use
-     * {@link #await} to wait for the rollback. Does nothing if the run has ended.
+     * Requests a rollback. The run cancels the moves in flight, and then returns every moved partition to its original replicas, in their
+     * original order. The run's limits and checks also apply to the rollback. A move is not cancelled while too few original replicas are
+     * in sync, because the partition would lose its leader. Such a move continues, and is rolled back as soon as a rollback is safe.
+     * Returns immediately; use {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
-     * <p>The run first lifts its own cordons. If an original broker is offline, the run waits for it, up to the stall timeout. If the
-     * process ends meanwhile, resuming the run or starting the same plan again continues the rollback. Outside a time window, the moves in
-     * flight are cancelled at once, and copying back waits for the window.
+     * <p>The run first restores {@code cordoned.log.dirs} on the brokers that it cordoned. If an original broker is offline, the run waits
+     * for it, up to the {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout}. If the process ends meanwhile,
+     * resuming the run or starting the same plan again continues the rollback. If the run has a time window that is closed, the run cancels
+     * the moves in flight at once, but copies replicas back only when the window opens.
      *
-     * <p>The rollback covers only the moves of this plan and the copies that the run took over from an earlier run. It does not undo moves
-     * that a run of another plan finished, or finished moves between log dirs. Before Kafka 4.2, a replica whose move between log dirs is
-     * cancelled has no retention or compaction until its broker restarts (KAFKA-19458); the result names such replicas.
+     * <p>The rollback covers only the moves of this plan and the unfinished moves that the run took over from an earlier run. Completed
+     * moves of other plans and completed moves between log dirs are not undone. Before Kafka 4.2, cancelling a move between log dirs stops
+     * retention and compaction of that replica until its broker restarts (KAFKA-19458). The result lists the affected replicas.
      */
     public void cancel() {
         context.control().stop(RunControl.Stop.CANCEL);
@@ -105,8 +106,8 @@ public final class ReassignmentExecution implements AutoCloseable {
      * same plan again, with the same journal, finishes the run and restores the original throttle configs. Does nothing if the run has
      * ended.
      *
-     * <p>This method blocks until the run has released the journal. The run does so when its current call to Kafka, or its pause between
-     * two polls, ends. After 2 minutes, the method logs a warning and returns anyway. It does not block if it is called from the run's own
+     * <p>This method blocks until the run has released the journal. The run first finishes its current call to Kafka or its pause between
+     * two polls. After 2 minutes, the method logs a warning and returns anyway. It does not block if it is called from the run's own
      * listener or on an interrupted thread.
      */
     @Override

@@ -58,43 +58,47 @@ import org.apache.kafka.common.KafkaException;
  * }
  * }</pre>
  *
- * <p>A run reads the cluster before each step. It skips completed moves, and adopts moves in progress as its own. If the process is killed,
- * start the same plan again with the same journal. One run at a time owns the journal of a cluster. Thread-safe; {@code Admin} must stay
- * open until the run has ended. Needs Kafka 2.4 (KIP-455).
+ * <p>A run is one execution of a plan. The run reads the cluster before each step, skips completed moves, and takes over moves that are
+ * already in progress. If the process is killed, start the same plan again with the same
+ * {@linkplain Builder#journal(ReassignmentJournal) journal}. One run at a time owns the journal of a cluster. Thread-safe; {@code Admin}
+ * must stay open until the run has ended. Needs Kafka 2.4 (KIP-455).
  *
- * <p>After the last move, a run waits for other clients' reassignments on which its goal depends. The run then checks the conditions that
- * apply to its goal. "In scope" refers to the topics that the request may change.
+ * <p>After the last move, a run verifies the goal of the plan. If the goal depends on other clients' reassignments, the run first waits for
+ * them. The run then checks each of the following conditions that applies to the goal. A replica or partition is "in scope" if the plan's
+ * {@link io.quorate.reassignment.plan.ReassignmentRequest} allows changes to its topic.
  *
  * <ul>
  *   <li>New brokers have their planned replicas and are not empty. A broker may be empty if there are fewer replicas in scope than brokers.
- *   <li>No replica in scope is on a broker that the goal forbids, or in a log dir that the goal empties.
+ *   <li>No replica in scope is on a broker that the goal excludes, or in a log dir that the goal empties.
  *   <li>Every partition in scope has the requested replication factor, replicas, leader or log dir.
- *   <li>The reassignments that the plan assumed would finish have finished.
- *   <li>After a repair goal, no partition still needs the repair.
- *   <li>After {@code RelieveBrokers} or {@code RelieveDisks}, usage is within the limit plus the request's {@code byteTolerance}.
- *   <li>After a goal that balances or repairs, no finished move has been reverted by another client.
+ *   <li>If the plan relies on reassignments that were already in progress during planning, those reassignments have finished.
+ *   <li>After {@code RepairRacks} or {@code RepairLogDirs}, no partition still needs the repair.
+ *   <li>After {@code RelieveBrokers} or {@code RelieveDisks}, usage exceeds the goal's limit by at most the request's
+ *       {@code byteTolerance}.
+ *   <li>If the goal is to balance or repair the replica placement, no other client has reverted a finished move.
  * </ul>
  *
  * <p>The check ignores deleted topics. It also ignores leaders and replica order, unless the goal specifies them. It does not measure the
  * balance again, so a new plan may still have moves.
  *
- * <p>After changing a throttle rate or a cordon, a run waits up to 10 s until the broker reports the new value. If the broker does not, the
- * run continues and adds a warning to the result's {@code facts()}. In that case, check the broker's config before the next run, because
- * that run would mistake an outdated value for your own setting and restore it at the end. Durability runs and {@code ThrottleJanitor} only
- * log the warning.
+ * <p>After changing a throttle rate or {@code cordoned.log.dirs}, a run waits up to 10 s for the broker to report the new value. If the
+ * wait times out, the run continues and adds a warning to {@link ReassignmentResult#facts()}. In that case, check the broker's config
+ * before you start another run. Each run saves the values that brokers report and restores them at its end, so the next run could restore
+ * an outdated value. {@link DurabilityExecutor} and {@code ThrottleJanitor} only log the warning.
  *
  * <p>Kafka loses the leader epochs when the leader of an empty partition moves to another log dir (KAFKA-15608), so followers cannot fetch
- * until the next record is written. A run therefore hands the leadership to a follower and back. If no follower is in sync, the partition
- * is being reassigned, or Kafka refuses the handover, the run still completes, and its result names the partition. A process that is killed
- * during the handover can leave the replicas in another order.
+ * until the next record is written. As a workaround, a run hands the leadership to a follower and back. This handover is impossible if no
+ * follower is in sync, the partition is being reassigned, or Kafka refuses the request. The run then still completes, and its result lists
+ * the partition. A process that is killed during the handover can leave the replicas in another order.
  *
  * <p>If the journal has an unfinished run of another plan, the new run ends the earlier run, which can then never be resumed. The new run
- * adopts the copies that it needs and cancels the others; to keep all copies, finish the earlier plan first. Adopted copies keep the old
- * throttle rate until the new run sets its own. If the new run has neither a throttle nor a time window, it removes the old throttle.
- * Copies that cannot be cancelled safely continue without a throttle, and the result lists them.
+ * takes over the ongoing reassignments that its own plan needs, and cancels the earlier run's other reassignments. To avoid these
+ * cancellations, finish the earlier plan first. The old throttle rate applies until the new run sets a rate. If the new run has neither a
+ * throttle nor a {@linkplain Builder#window(TimeWindow) time window}, it removes the old throttle. Reassignments that cannot be cancelled
+ * safely continue without a throttle, and the result lists them.
  *
- * <p>Without a journal, a run reports the throttles that others have left, but does not remove them. Its result lists the throttle rates on
- * the run's brokers, and the throttles of the copies that were in flight when the run started.
+ * <p>Without a journal, a run does not remove throttles that earlier runs or other tools have left behind. The result lists such throttles
+ * if they apply to the run's brokers, or to reassignments that were in progress when the run started.
  */
 public final class ReassignmentExecutor {
     private final ClusterGateway gateway;
@@ -182,19 +186,19 @@ public final class ReassignmentExecutor {
     }
 
     /**
-     * Starts a plan on a new thread, or resumes a run of the same plan that was interrupted. Changes the cluster: replicas, leaders,
-     * throttle configs while it runs, and the cordon of brokers that are emptied. If the journal has an unfinished run of another plan, the
-     * new run adopts the copies that it needs, cancels the others, and lists the cancelled copies in its result. This method always uses
-     * the throttle and time window of this executor, whereas {@link #resume()} keeps those of the interrupted run.
+     * Starts a plan on a new thread, or resumes a run of the same plan that was interrupted. The run changes replicas and leaders, sets
+     * throttle configs temporarily, and cordons the brokers that it empties. If the journal has an unfinished run of another plan, the new
+     * run takes over the reassignments that it needs. It cancels the earlier run's other reassignments, and lists them in its result. This
+     * method always uses the throttle and time window of this executor. To keep the settings of the interrupted run, use {@link #resume()}.
      *
      * @param plan the plan to execute
      * @return the handle
-     * @throws PlanRejectedException if the plan has problems; if a receiving broker is offline or would delete records; if the plan
-     *     conflicts with another client's reassignments and the executor is not set to wait; or if the goal cannot be verified because the
-     *     principal may not describe some topics
+     * @throws PlanRejectedException if the plan has problems, a receiving broker is offline, or a receiving broker's retention or cleanup
+     *     policy would delete existing records. Also thrown if another client's reassignments conflict with the plan under
+     *     {@link ForeignReassignments#REFUSE}, or if the principal is not authorized to describe the topics needed to verify the goal
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal of this cluster
-     * @throws io.quorate.claim.ClaimException if another tool has claimed one of its brokers, or claims are unreadable
+     * @throws io.quorate.claim.ClaimException if another tool has locked a broker of the plan, or the locks cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public ReassignmentExecution start(ReassignmentPlan plan) {
@@ -291,8 +295,9 @@ public final class ReassignmentExecutor {
      * and stopped. Does nothing if it is already unregistered. Needs KRaft.
      *
      * @param broker its node id
-     * @throws OperationHaltedException if it is running or hosts replicas, topics may be hidden, or Kafka refused; nothing was changed
-     * @throws io.quorate.claim.ClaimException if another tool has claimed it, or claims are unreadable
+     * @throws OperationHaltedException if the broker is running or hosts replicas, the principal might not see all topics, or Kafka refused
+     *     the request. Nothing was changed
+     * @throws io.quorate.claim.ClaimException if another tool has locked the broker, or the locks cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public void unregister(int broker) {
@@ -485,8 +490,8 @@ public final class ReassignmentExecutor {
         /**
          * Sets how much each broker may send and receive for the moves. If not set, nothing is throttled.
          *
-         * @param rate above the write rate of the moving partitions times their replication factor, because Kafka
-         *     also charges the leader's throttle for in-sync followers
+         * @param rate above the write rate of the moving partitions times their replication factor, because traffic to in-sync followers
+         *     also uses up the leader's throttle
          * @return this builder
          */
         public Builder throttle(DataRate rate) {
@@ -497,8 +502,8 @@ public final class ReassignmentExecutor {
         /**
          * Sets the hours in which replicas may move. If not set, all day.
          *
-         * @param hours the allowed hours. Outside these hours, nothing is started, and running copies are throttled even if the run has no
-         *     throttle
+         * @param hours the allowed hours. Outside these hours, a run starts no move, and throttles its moves in progress even if
+         *     {@link #throttle(DataRate)} was not called
          * @return this builder
          */
         public Builder window(TimeWindow hours) {
@@ -519,9 +524,9 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the interval between polls of the cluster. If not set, 500 ms. Polls come sooner when moves finish, and up to four times
-         * later when brokers answer slowly and nothing is left to start. Copied bytes and free space are read every 2 s. On brokers with
-         * many replicas and ample space, the time between these reads grows to 20 s while all remaining moves are in flight.
+         * Sets the interval between polls of the cluster. If not set, 500 ms. The run polls sooner when moves finish. It waits up to four
+         * intervals if brokers answer slowly and all moves have started. The run reads the copied bytes and free disk space every 2 s. Once
+         * all moves have started, these reads can be up to 20 s apart on brokers with many replicas and ample free space.
          *
          * @param interval positive
          * @return this builder
@@ -534,8 +539,9 @@ public final class ReassignmentExecutor {
 
         /**
          * Sets how long a run may make no progress before it fails and cancels the stalled moves. The timeout does not advance while the
-         * run is paused, or while it waits for its time window, a broker restart, a healthy cluster or other reassignments. A copy that
-         * still grows is not cancelled, even if it {@linkplain #stallWarningAfter falls behind} its producers. If not set, 10 minutes.
+         * run is paused, or while it waits for its time window, a broker restart, a healthy cluster or other reassignments. A move is not
+         * cancelled while its new replica still grows, even if the replica {@linkplain #stallWarningAfter falls behind} its producers. If
+         * not set, 10 minutes.
          *
          * <p>The run does not cancel copies that it cannot observe, for example because it has lost its connection. It waits up to six
          * times this timeout to observe them again. After that, the run fails, and leaves the copies and their throttle in place for
@@ -551,12 +557,12 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a copy may fail to reduce its lag before listeners get {@code Stalled}. If not set, 1 minute.
+         * Sets how long a new replica may fail to reduce its lag before listeners get a {@code Stalled} event. If not set, 1 minute.
          *
-         * <p>If a copy falls behind its producers, listeners also get a {@code Holding} event, after 15 s at the earliest and then every
-         * minute. If the current throttle is too low, the event recommends a rate that also allows for the other copies on the same
-         * brokers. A {@code Holding} event also explains any other wait that makes no progress for the time set here, such as a stalled
-         * copy between log dirs.
+         * <p>If producers write faster than a replica is copied, listeners also get a {@code Holding} event, which explains the delay. This
+         * event is sent after 15 s at the earliest, and then every minute. If the throttle is too low, the event recommends a rate that is
+         * enough for all copies on the same brokers. Listeners also get a {@code Holding} event if anything else, such as a move between
+         * log dirs, makes no progress for the time set here.
          *
          * @param time positive
          * @return this builder
@@ -580,10 +586,11 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a broker may be offline before copies to it are cancelled and redirected. If not set, 30 s. The run adds one second
-         * for each MB that a cancellation would discard, up to 30 minutes. It adds no time if a partition at {@code min.insync.replicas} is
-         * waiting for a copy to that broker. A copy is redirected only if the new placement satisfies the plan's rack rule, limits and
-         * goal. Otherwise, the move waits for the offline broker until the {@linkplain #stallTimeout stall timeout}.
+         * Sets how long a broker may be offline before copies to it are cancelled and redirected. If not set, 30 s. The run extends this
+         * time by one second for each copied MB that a cancellation would discard, up to 30 minutes. The time is not extended if the broker
+         * is receiving a partition whose ISR has shrunk to {@code min.insync.replicas}. A copy is redirected to another broker only if the
+         * new placement satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the offline broker until the
+         * {@linkplain #stallTimeout stall timeout}.
          *
          * @param grace positive
          * @return this builder

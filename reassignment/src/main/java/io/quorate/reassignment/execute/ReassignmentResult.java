@@ -23,11 +23,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * The result of a reassignment run.
  *
  * @param outcome how it ended
- * @param progress the final progress of the moves between brokers; {@link #facts()} counts the moves between log dirs
- * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the numbers
+ * @param progress the final progress of the moves between brokers. The number of moves between log dirs is in {@link #facts()}
+ * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
  * @param facts observations of the cluster after the run, and warnings such as a throttle or cordon change that a broker has not confirmed
- * @param owed the cleanup that is pending, such as a throttle on a broker that is down; the next run, of this or another
- *     plan, completes it
+ * @param owed the cleanup that is pending, such as a throttle on a broker that is down. The next run with the same journal does this
+ *     cleanup, even if it executes another plan
  * @param failure why it failed, or did not finish
  * @param timeline the progress over time, in at most 500 points
  * @param took how long it took
@@ -44,16 +44,16 @@ public record ReassignmentResult(
         implements OperationResult {
     /** The result of a reassignment run. */
     public enum Outcome {
-        /** The goal holds on the cluster, as read back at the end. Topics that were deleted meanwhile do not count. */
+        /** The run read the cluster at the end, and the goal was met. Topics that were deleted during the run are ignored. */
         COMPLETED,
-        /** The run finished, but the goal does not hold. None of its moves is in flight. */
+        /** The run finished, but the goal is not met. None of the run's moves is in flight. */
         INCOMPLETE,
         /**
-         * The run was cancelled: every partition that it changed has its original replicas, in their original order. Moves that a run of
-         * another plan finished are not rolled back.
+         * The run was cancelled: every partition that it changed has its original replicas, in their original order. Completed moves of
+         * other plans are not rolled back.
          */
         CANCELLED,
-        /** The run was drained: moves in flight were finished, and the rest were not started. */
+        /** After {@link ReassignmentExecution#drainAndStop()}, the run finished the moves in flight and started no others. */
         DRAINED,
         /** The handle was closed: moves in flight continue in Kafka, under the throttle. To resume, start the same plan again. */
         DETACHED,
@@ -155,10 +155,8 @@ public record ReassignmentResult(
     }
 
     /**
-     * Returns the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code took}, {@code moves},
-     * {@code copiedBytes}, {@code unfinished}, {@code facts}, {@code owed} and {@code failure}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code took}, {@code moves},
+     * {@code copiedBytes}, {@code unfinished}, {@code facts}, {@code owed} and {@code failure}} See {@code docs/json.md}.
      */
     @Override
     public String toJson() {

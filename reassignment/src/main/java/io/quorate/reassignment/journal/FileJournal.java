@@ -20,12 +20,13 @@ import java.util.function.Consumer;
 
 /**
  * A file-based journal, with one directory per cluster, one file per plan, and one checksummed line per record. Records are flushed to disk
- * before each step. The next owner removes a last line that a crash has truncated; any other damage is an error.
+ * before each step. If a crash has truncated the last line, the next process that opens the journal removes that line. Any other damage is
+ * an error.
  *
- * <p>A lock on the file {@code lock} makes one process at a time the owner of a cluster's journal; it is released when the process exits or
- * is killed. The directory must be on a disk of this machine, or on a file system whose locks can be relied on.
+ * <p>A lock on the file {@code lock} makes one process at a time the owner of a cluster's journal. The lock is released when the process
+ * exits or is killed. The directory must be on a disk of this machine, or on a file system whose locks can be relied on.
  *
- * <p>Thread-safe. A second owner is refused.
+ * <p>Thread-safe. Opening a cluster's journal while it is already open throws {@link JournalOwnershipException}.
  */
 public final class FileJournal implements ReassignmentJournal {
     private static final String SUFFIX = ".journal";

@@ -19,13 +19,13 @@ public sealed interface JournalRecord {
     int MOST_MOVES = 500;
 
     /**
-     * The first record of a plan. A second {@code PlanBegun} record restarts the plan after an attempt that has ended or was not written
-     * completely. Earlier records are then ignored, except for pending cleanup.
+     * The first record of a plan. This record is written again if the plan is restarted after its run has ended, or after the plan was only
+     * partly written. Readers then ignore the earlier records, except for records of throttles and cordons that must still be restored.
      *
      * @param planId the plan
      * @param clusterId the cluster that it is for
      * @param begunAt the start time
-     * @param partitions how many partitions the {@link PlannedMoves} of the plan name, without amendments
+     * @param partitions the number of partitions in the plan's initial {@link PlannedMoves} records, excluding moves that are added later
      */
     record PlanBegun(String planId, String clusterId, Instant begunAt, int partitions) implements JournalRecord {}
 
@@ -89,7 +89,8 @@ public sealed interface JournalRecord {
     record ThrottleRate(long bytesPerSecond) implements JournalRecord {}
 
     /**
-     * Replicas are about to be added to a throttled replica list. After a crash, this distinguishes them from other clients' entries.
+     * Replicas are about to be added to a throttled replica list. After a crash, this record shows which entries of the list were added by
+     * the run rather than by other clients.
      *
      * @param resource the topic
      * @param key the config's key
@@ -106,7 +107,7 @@ public sealed interface JournalRecord {
     record ThrottleWidened(ConfigResource resource, String key) implements JournalRecord {}
 
     /**
-     * A throttle config has been restored, or the run is no longer responsible for it.
+     * A throttle config has been restored, or the run no longer has to restore it, for example because the broker was unregistered.
      *
      * @param resource the topic or the broker
      * @param key the config's key
@@ -145,7 +146,7 @@ public sealed interface JournalRecord {
     record Ended(Outcome outcome, Instant at) implements JournalRecord {
         /** How a run ends. A run that failed has not ended: it can be resumed. */
         public enum Outcome {
-            /** The plan was carried out. Brokers that it emptied stay cordoned, and these cordons do not count as pending cleanup. */
+            /** The plan was carried out. Brokers that it emptied stay cordoned, and no later cleanup removes these cordons. */
             FINISHED,
             /** The run was cancelled, and the moves in flight were reverted. */
             CANCELLED

@@ -16,18 +16,18 @@ public interface JournalSession extends AutoCloseable {
      * Reads the plan's records in write order, including those of earlier owners. May be called repeatedly.
      *
      * @param reader gets each record
-     * @throws JournalException if it cannot be read, or holds something that this version does not understand
+     * @throws JournalException if the journal cannot be read, or contains a record that this version of Quorate cannot parse
      */
     void replay(Consumer<JournalRecord> reader);
 
     /**
-     * Appends records. Once this returns, they survive a crash of the process and, if the journal supports it, of the machine. If the call
-     * throws or the process dies during it, a prefix of the list may have been written, but never a partial record.
+     * Appends records. Once this method returns, the records survive a process crash. Whether they survive a machine crash depends on the
+     * implementation. If the method throws or the process dies during the call, a prefix of the list may have been written, but never a
+     * partial record.
      *
      * @param records the records, in order
-     * @throws JournalOwnershipException if another run has become the owner: change nothing more on the cluster
-     * @throws JournalException if they could not be written, or it is not known whether they were: do not take the step that
-     *     they announce
+     * @throws JournalOwnershipException if another run has become the owner. The caller must stop changing the cluster
+     * @throws JournalException if the write failed or its outcome is unknown. The caller must not take the action that the records describe
      */
     void append(List<? extends JournalRecord> records);
 
@@ -50,8 +50,8 @@ public interface JournalSession extends AutoCloseable {
     default void forget() {}
 
     /**
-     * Checks that this session still owns the journal. A run calls it before each poll and each change, so it should usually send no
-     * request. The default does nothing, which suits a journal that cannot be taken from a live process.
+     * Checks that this session still owns the journal. A run calls this method before each poll and each change, so an implementation
+     * should usually avoid remote calls. The default does nothing, which is enough if a live process can never lose ownership.
      *
      * @throws JournalOwnershipException if another run has become the owner
      * @throws JournalException if the owner cannot be determined

@@ -124,11 +124,7 @@ public final class JournalState implements Consumer<JournalRecord> {
         return begun;
     }
 
-    /**
-     * Returns whether the plan is written completely. If it is not, nothing has been changed on the cluster.
-     *
-     * @return {@code true} if all its moves are there
-     */
+    /** {@return whether all moves of the plan are in the journal} Until they are, the run changes nothing on the cluster. */
     public boolean isWhole() {
         return begun.isPresent() && begun.get().partitions() == partitions;
     }
@@ -154,9 +150,8 @@ public final class JournalState implements Consumer<JournalRecord> {
     }
 
     /**
-     * Returns whether nothing is left to do: no plan was begun or it has ended, and no cleanup is pending.
-     *
-     * @return {@code true} if the plan's records may be deleted
+     * {@return whether the plan's records may be deleted} Deletion requires that the run has ended or never began, and that no throttle or
+     * cordon remains to be restored.
      */
     public boolean isSettled() {
         return (begun.isEmpty() || outcome.isPresent()) && throttles.isEmpty() && cordons.isEmpty();

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /**
  * An in-memory journal. A crash loses the original replicas and throttle values, so use it for tests and supervised runs.
  *
- * <p>Thread-safe. A second owner is refused.
+ * <p>Thread-safe. Opening a cluster's journal while it is already open throws {@link JournalOwnershipException}.
  */
 public final class MemoryJournal implements ReassignmentJournal {
     private final Map<String, Map<String, List<JournalRecord>>> clusters = new LinkedHashMap<>();

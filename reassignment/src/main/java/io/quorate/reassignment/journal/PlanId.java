@@ -16,8 +16,8 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Internal, public only for another package of Quorate: names a plan after its content, so that the same plan finds its
- * journal again.
+ * Internal, public only for another package of Quorate: derives an id from a plan's content. The same plan always has the same id, so a
+ * restarted run can look up its journal records.
  */
 public final class PlanId {
     /** 128 bits: nobody makes enough plans to see two of the same name. */

@@ -23,7 +23,8 @@ public interface ReassignmentJournal {
     JournalSession open(String clusterId, String planId);
 
     /**
-     * Lists the plans of a cluster that have not ended or have pending cleanup ({@link JournalState#isSettled()}). Does not take ownership.
+     * Lists the plans of a cluster that have not ended or still have throttles or cordons to restore. For these plans,
+     * {@link JournalState#isSettled()} is false. Does not take ownership.
      *
      * @param clusterId the cluster
      * @return the plan ids, oldest first

@@ -11,14 +11,15 @@ import java.util.Objects;
 
 /**
  * A journal in a compacted Kafka topic of one partition, so that any machine can resume a run that another machine began. Each record has a
- * key of its own, so compaction keeps all records of a plan until the plan has ended; then tombstones are written. Opening the journal
- * reads the whole topic: unfinished plans, and records that are not yet compacted.
+ * key of its own, so compaction keeps all records of a plan until the plan has ended. The journal then deletes the records with tombstones.
+ * Opening the journal reads the whole topic: unfinished plans, and records that are not yet compacted.
  *
- * <p>The owner of a cluster's journal renews a {@linkplain Builder#lease lease} in the topic. A second process is refused as soon as it
- * sees a renewal. If the lease expires instead, the second process takes over, and fences the earlier owner by the epoch of its
- * transactional producer ({@code transactional.id} is {@code quorate-reassignment-} and the cluster's id). An owner that was only paused
- * detects the takeover before its next write. Quorate releases up to 2026-12-26 (see the changelog) write no lease, so an owner that runs
- * such a release is fenced immediately. Readers see committed records only.
+ * <p>One process at a time owns a cluster's journal. Ownership is a {@linkplain Builder#lease(Duration) lease}, which expires unless the
+ * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a
+ * {@link JournalOwnershipException} if the lease is renewed. If the lease expires, the second process takes over and fences the earlier
+ * owner's transactional producer. The {@code transactional.id} is {@code quorate-reassignment-} followed by the cluster id. An owner that
+ * was only paused detects the takeover before its next write. Quorate releases up to 2026-12-26 (see the changelog) write no lease, so an
+ * owner that runs such a release is fenced immediately. Readers see committed records only.
  *
  * <p>A missing topic is created with one partition and three replicas, or one replica per broker in a smaller cluster. Its
  * {@code min.insync.replicas} is one less than its replication factor, but at least 1. Unclean leader election is disabled. Thread-safe.
@@ -78,8 +79,8 @@ public final class TopicJournal implements ReassignmentJournal {
         /**
          * Sets the topic.
          *
-         * @param topic its name; if it exists, it must have {@code cleanup.policy=compact} and nothing else. If not set, {@code
-         *     __quorate_reassignment}.
+         * @param topic the topic's name. The {@code cleanup.policy} of an existing topic must be exactly {@code compact}. If not set,
+         *     {@code __quorate_reassignment}.
          * @return this builder
          */
         public Builder topic(String topic) {
@@ -125,11 +126,7 @@ public final class TopicJournal implements ReassignmentJournal {
             return this;
         }
 
-        /**
-         * Returns the journal. Nothing is created or read yet.
-         *
-         * @return the journal
-         */
+        /** {@return the journal} Nothing is created or read yet. */
         public TopicJournal build() {
             return new TopicJournal(this);
         }

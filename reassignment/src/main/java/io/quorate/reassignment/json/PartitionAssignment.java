@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * A current or target replica assignment, read from the JSON of {@code kafka-reassign-partitions}. The entries are sorted by topic and
  * partition, and stored in arrays.
  *
- * <p>Like Kafka's parser, this rejects a version other than 1, no partitions, a partition named twice, no replicas, a broker named twice,
- * and different numbers of {@code log_dirs} and replicas. It also rejects a negative number, a field given twice, and text after the JSON.
- * Unknown fields are ignored, as in Kafka.
+ * <p>Like Kafka's parser, this class requires version 1 and at least one partition. Each partition must appear only once, have at least one
+ * replica, and name no broker twice. If {@code log_dirs} is given, it must have one entry per replica. This class also rejects a negative
+ * number, a field given twice, and text after the JSON. Unknown fields are ignored, as in Kafka.
  *
  * <p>Immutable.
  */
@@ -95,9 +95,9 @@ public final class PartitionAssignment {
 
     /**
      * Reads JSON, or the current assignment in the output of {@code kafka-reassign-partitions} with {@code --generate} or
-     * {@code --execute}. If the output also contains a proposed assignment, this method ignores the proposal. A plan that is made from the
-     * {@link #targets} then warns about the ignored proposal, and is refused if the plan would change nothing. To read both assignments,
-     * use {@link GeneratedAssignments}.
+     * {@code --execute}. If the output also contains a proposed assignment, this method ignores the proposal. If you then make a plan from
+     * {@link #targets}, the plan has a warning about the ignored proposal. If that plan would change nothing, it is refused. To read both
+     * assignments, use {@link GeneratedAssignments}.
      *
      * @param in UTF-8; read to its end and not closed
      * @return the assignment
@@ -113,11 +113,7 @@ public final class PartitionAssignment {
         return partitions.length;
     }
 
-    /**
-     * Returns the partitions with their replicas.
-     *
-     * @return a view that creates each element on access; in the order of topics and partitions
-     */
+    /** {@return the partitions with their replicas, sorted by topic and partition} The list creates each element on access. */
     public List<TargetReplicas> targets() {
         final class Targets extends AbstractList<TargetReplicas> implements RandomAccess {
             @Override
@@ -152,8 +148,8 @@ public final class PartitionAssignment {
     }
 
     /**
-     * Converts this to a cluster's current placement, for planning. Topic ids and {@code min.insync.replicas} are not known, and all
-     * replicas count as in sync. Log dirs are left out.
+     * Converts this assignment to a {@link ReplicaMap}, for planning. Topic ids and {@code min.insync.replicas} are not known, and all
+     * replicas are assumed to be in sync. Log dirs are left out.
      *
      * @param brokers the brokers. A broker that holds a replica but is not listed here becomes an offline broker without a rack
      * @param sizes the partition sizes

@@ -24,11 +24,7 @@ public final class ReassignmentJsonException extends IllegalArgumentException {
         this.problems = new ArrayList<>(List.of(problem));
     }
 
-    /**
-     * Returns the errors in the input.
-     *
-     * @return the first problems of each kind, each with its location. The list can have more entries than the message shows
-     */
+    /** {@return the first errors of each kind, with their locations in the input} The message may show fewer errors than this list. */
     public List<String> problems() {
         return List.copyOf(problems);
     }

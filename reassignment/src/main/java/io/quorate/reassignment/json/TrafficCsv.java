@@ -26,7 +26,8 @@ import org.apache.kafka.common.TopicPartition;
  * orders,0,52000.5,104001
  * </pre>
  *
- * <p>Rates are client traffic in bytes per second, without replication. Other lines that start with {@code #} are ignored.
+ * <p>Rates are client traffic in bytes per second, without replication. A line that starts with {@code # limitation:} is an entry of
+ * {@link TrafficRates#limitations()}, which describes where the rates are inexact. Other lines that start with {@code #} are ignored.
  */
 public final class TrafficCsv {
     private static final String COLUMNS = "topic,partition,bytes_in,bytes_out";

@@ -5,6 +5,8 @@ package io.quorate.reassignment.plan;
 public enum BalanceWeight {
     /** The number of replicas. */
     COUNT,
-    /** The bytes of replicas, within a band around the mean. */
+    /**
+     * The total size of the replicas. A broker may differ from the mean by the {@link ReassignmentRequest.Builder#byteTolerance(double)}.
+     */
     BYTES
 }
