@@ -35,8 +35,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Changes consumer, share and Streams groups: resets offsets, deletes groups and committed offsets, and removes members. A reset
- * is planned first, and the plan shows what will be skipped and reread.
+ * Changes consumer, share and Streams groups: resets offsets, deletes groups and committed offsets, and removes members. A reset is planned
+ * first, and the plan shows how many offsets the group will skip or read again.
  *
  * <pre>{@code
  * GroupChanges groups = GroupChanges.using(admin);
@@ -84,16 +84,17 @@ public final class GroupChanges {
     /**
      * Plans a reset. Changes nothing.
      *
-     * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset. The
-     * targets {@code Current} and {@code Offsets} may keep a committed offset that is already outside the log; the plan then has a note.
+     * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset. With
+     * {@link ResetTarget.Current} or {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already outside the log. The
+     * plan then includes a note about that offset.
      *
      * <p>If a partition has no committed offset, its skipped offsets are counted from the log start offset. For a share group, Kafka
-     * reports how many records after the start offset are acknowledged, but not which ones. The plan assumes that they directly follow the
-     * start offset.
+     * reports how many records after the start offset are acknowledged, but does not report their offsets. The plan assumes that the
+     * acknowledged records directly follow the start offset.
      *
-     * <p>If the principal has {@code DESCRIBE} on the cluster, the plan notes the topics that a DENY ACL hides. On a cluster with such an
-     * ACL or with {@code allow.everyone.if.no.acl.found}, this check lists all topics and their ACLs. The check is skipped if the request
-     * names its topics or partitions.
+     * <p>If the principal has {@code DESCRIBE} on the cluster, this method checks whether a DENY ACL hides any topics from the principal.
+     * The plan includes a note about the hidden topics. If the cluster has such an ACL or enables {@code allow.everyone.if.no.acl.found},
+     * the check lists all topics and their ACLs. The check is skipped if the request names its topics or partitions.
      *
      * @param request the group and its target offsets
      * @return the changes, and every reason to refuse them
@@ -108,11 +109,11 @@ public final class GroupChanges {
      * {@link #apply} refuses an outdated plan, and reports what has changed. Sends no request.
      *
      * <p>If the plan's only problem was that the group had members, you can restore the plan and apply it once the members have stopped.
-     * They may have consumed more records in the meantime. A plan that rewinds then makes the group reread those records too. A plan that
-     * only skips forward does not change the partitions in which the group has already passed the target offset.
+     * The members may have consumed more records in the meantime. If the plan rewinds the group, the group rereads those records too. If
+     * the plan only skips forward, the group keeps every committed offset that is already past the target offset.
      *
      * @param json the result of {@link ResetPlan#toJson()}
-     * @return the plan, with the same fingerprint
+     * @return the plan, with the same {@link ResetPlan#fingerprint() fingerprint} as the original plan
      * @throws IllegalArgumentException if the text is not the JSON of a reset plan, or if the plan had a problem other than active members
      * @throws io.quorate.result.PlanChangedException if its changes were edited
      */
@@ -123,11 +124,12 @@ public final class GroupChanges {
     }
 
     /**
-     * Applies a plan. Nothing is written if the plan has problems, the group now has members, a committed offset has changed, or
-     * a target offset is no longer in its log.
+     * Applies a plan. Nothing is written if the plan has problems, the group now has members, a committed offset has changed, or a target
+     * offset is no longer in its log. However, with {@link ResetTarget.Earliest} or {@link ResetRequest.OutOfRange#CLAMP}, a target offset
+     * that retention has deleted is replaced by the log start offset.
      *
      * @param plan the plan
-     * @return what was written, and why the rest was not
+     * @return the offsets that were committed, and the reasons why the other offsets were not
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetResult apply(ResetPlan plan) {
@@ -147,7 +149,7 @@ public final class GroupChanges {
     }
 
     /**
-     * Plans resets of several groups, for example those of {@link OffsetsCsv#read(java.nio.file.Path)}. Changes nothing.
+     * Plans resets of several groups, for example the groups returned by {@link OffsetsCsv#read(java.nio.file.Path)}. Changes nothing.
      *
      * @param targets the offsets to reset to, by group id
      * @return a plan for each group, by id
@@ -217,8 +219,8 @@ public final class GroupChanges {
     }
 
     /**
-     * Deletes committed offsets. Kafka refuses this for topics that members are subscribed to. For a share group, the offsets of
-     * entire topics are deleted: name one partition of each.
+     * Deletes committed offsets. Kafka refuses this for topics that members are subscribed to. For a share group, offsets can be deleted
+     * only for entire topics, so it is enough to name one partition of each topic.
      *
      * @param groupId the group
      * @param partitions the partitions whose commits are deleted
@@ -384,9 +386,9 @@ public final class GroupChanges {
         }
 
         /**
-         * Sets the reader with which a reset to a time checks the record before each target offset. The check keeps the reset from skipping
-         * records that have no timestamp. {@code Quorate.connect} sets a reader for you. If there is no reader, or the principal lacks READ
-         * on the topic, the plan notes which partitions were not checked.
+         * Sets the record reader for resets to a time. Such a reset reads the record before each target offset and checks its timestamp.
+         * The check keeps the reset from skipping records that have no timestamp. {@code Quorate.connect} sets a reader for you. If there
+         * is no reader, or the principal lacks READ on the topic, the plan notes which partitions were not checked.
          *
          * @param records a record reader for the same cluster
          * @return this builder

@@ -56,10 +56,8 @@ public record GroupDescription(
     }
 
     /**
-     * Returns the group as a JSON object with {@code groupId}, {@code type}, {@code state}, {@code coordinator} and
-     * {@code members}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the group as a JSON object with {@code groupId}, {@code type}, {@code state}, {@code coordinator} and
+     * {@code members}} See {@code docs/json.md}.
      */
     public String toJson() {
         return JsonWriter.lines(GroupJson.description(this));

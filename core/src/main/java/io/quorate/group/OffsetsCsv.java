@@ -22,8 +22,9 @@ import org.apache.kafka.common.TopicPartition;
  * several. A file is limited to 256 MiB, and a row to 1,048,576 characters. Semicolons or tabs, as spreadsheets save them, are also
  * accepted as separators.
  *
- * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is skipped, unless it could be
- * a damaged data row. A title that is a single word or contains a number can therefore be skipped only if a header follows it.
+ * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is skipped. A line that could
+ * be a damaged data row is reported as an error instead. For example, a title that is a single word or contains a number is accepted only
+ * above a header.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
@@ -68,8 +69,8 @@ public final class OffsetsCsv {
      *
      * @param plan the plan
      * @return lines of {@code topic,partition,offset}
-     * @throws IllegalArgumentException if the plan is refused, or may lack committed offsets in topics that the principal may not describe.
-     *     Active members do not prevent an export
+     * @throws IllegalArgumentException if the plan is refused for a reason other than active members. Also thrown if the export could be
+     *     incomplete, because the group may have committed offsets in topics that the principal may not describe
      */
     public static String of(ResetPlan plan) {
         return lines(plan, "");
@@ -80,8 +81,8 @@ public final class OffsetsCsv {
      *
      * @param plans the plans
      * @return lines of {@code group,topic,partition,offset}
-     * @throws IllegalArgumentException if a plan is refused, or may lack committed offsets in topics that the principal may not describe.
-     *     Active members do not prevent an export
+     * @throws IllegalArgumentException if a plan is refused for a reason other than active members. Also thrown if the export could be
+     *     incomplete, because the group may have committed offsets in topics that the principal may not describe
      */
     public static String of(List<ResetPlan> plans) {
         return plans.stream()

@@ -20,7 +20,8 @@ public sealed interface PartitionLag {
 
     /**
      * The group has no committed offset for this partition, although the partition is assigned to a member or the group has offsets for
-     * other partitions of the topic. Its starting position depends on {@code auto.offset.reset}, which only its clients know.
+     * other partitions of the topic. The group's starting position depends on {@code auto.offset.reset}, which is a client config that
+     * brokers do not know.
      */
     record NoCommit() implements PartitionLag {}
 
@@ -41,8 +42,8 @@ public sealed interface PartitionLag {
     record BeyondLogEnd(long missing) implements PartitionLag {}
 
     /**
-     * The start or the end of the log could not be read, or a pending transaction may replace a committed offset that is below the log
-     * start offset.
+     * The lag is unknown, because the log start offset or the log end offset could not be read. The lag is also unknown if the committed
+     * offset is below the log start offset while a transactional offset commit is pending, because that commit may replace the offset.
      *
      * @param gap the cause, for example that the partition has no leader or that the topic was deleted
      */

@@ -66,10 +66,8 @@ public record ResetPlan(
     }
 
     /**
-     * Returns the plan as a JSON object with {@code groupId}, {@code changes}, {@code problems}, {@code notes} and {@code text}.
+     * {@return the plan as a JSON object with {@code groupId}, {@code changes}, {@code problems}, {@code notes} and {@code text}}
      * See {@code docs/json.md}. {@link GroupChanges#restorePlan} reads it back.
-     *
-     * @return the JSON
      */
     @Override
     public String toJson() {

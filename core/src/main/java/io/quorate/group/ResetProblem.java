@@ -40,7 +40,10 @@ public record ResetProblem(Kind kind, String subject, String detail) implements 
         MOVED_SINCE,
         /** Required state could not be read, so nothing is changed. */
         UNREADABLE,
-        /** Kafka did not confirm the new commit. After a timeout it may still take effect, and the detail says so. */
+        /**
+         * Kafka did not confirm the new commit. If the request timed out, the commit may still take effect, and {@code detail} mentions
+         * this possibility.
+         */
         NOT_WRITTEN
     }
 

@@ -180,9 +180,9 @@ public final class ResetRequest {
         }
 
         /**
-         * Selects all partitions of these topics. If neither topics nor partitions are set, the reset covers the partitions that
-         * have committed offsets, or that the target names. An empty set selects nothing, and a plan that selects nothing is
-         * refused.
+         * Selects all partitions of these topics. If neither topics nor partitions are set, the reset covers the partitions that have
+         * committed offsets, or the partitions listed in a {@link ResetTarget.Offsets} target. An empty set selects nothing, and a plan
+         * that selects nothing is refused.
          *
          * @param names the topics
          * @return this builder
@@ -231,7 +231,8 @@ public final class ResetRequest {
 
         /**
          * Allows the targets {@code Offset}, {@code Offsets} and {@code Shift} in partitions whose leader is offline or cannot report its
-         * log end offset. If the offset turns out to be outside the log, {@code auto.offset.reset} decides where the group resumes.
+         * log end offset. The target offset cannot be checked against the log in those partitions. If the offset turns out to be outside
+         * the log, {@code auto.offset.reset} decides where the group resumes.
          *
          * @return this builder
          */

@@ -44,10 +44,8 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
     }
 
     /**
-     * Returns the result as a JSON object with {@code success}, {@code text}, {@code groupId}, {@code applied} and
-     * {@code problems}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the result as a JSON object with {@code success}, {@code text}, {@code groupId}, {@code applied} and
+     * {@code problems}} See {@code docs/json.md}.
      */
     @Override
     public String toJson() {

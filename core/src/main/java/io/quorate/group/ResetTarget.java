@@ -18,10 +18,11 @@ public sealed interface ResetTarget {
     record Latest() implements ResetTarget {}
 
     /**
-     * Commits the group's current offsets again. This keeps the offsets from expiring if the group uses {@code group.protocol=consumer}, or
-     * if it only commits offsets and has never had members. The offsets of a classic group that had members still expire
-     * {@code offsets.retention.minutes} after the last member left, and the plan has a note about the expiry. An offset outside the log is
-     * kept and noted in the plan, unless the request uses {@link ResetRequest.OutOfRange#CLAMP}.
+     * Commits the group's current offsets again. The new commit keeps the offsets from expiring in two kinds of group: groups that use
+     * {@code group.protocol=consumer}, and groups that commit offsets but have never had members. The offsets of a classic group that had
+     * members still expire {@code offsets.retention.minutes} after the last member left. For such a group, the {@link ResetPlan} includes a
+     * note about the expiry. An offset outside the log is kept and noted in the plan, unless the request uses
+     * {@link ResetRequest.OutOfRange#CLAMP}.
      */
     record Current() implements ResetTarget {}
 
@@ -69,7 +70,7 @@ public sealed interface ResetTarget {
     /**
      * Returns a target that restores the offsets in a backup.
      *
-     * @param commits the commits of a group, as a {@code GroupBackup} has them
+     * @param commits the committed offsets of a group, taken from a {@code GroupBackup}
      * @return the target
      */
     static ResetTarget fromBackup(Map<TopicPartition, CommittedOffset> commits) {

@@ -10,9 +10,10 @@ import java.util.List;
 /**
  * Health findings about brokers.
  *
- * <p>The health check tells a controlled shutdown from a crash by the time at which the broker last fetched the metadata log. A monitor
- * recognizes a controlled shutdown only if it polls within half of {@code broker.session.timeout.ms} after the shutdown. A restarting
- * broker still counts as missing. With ZooKeeper, and before Kafka 4.0, a broker that is down is reported as "not registered".
+ * <p>The health check distinguishes a controlled shutdown from a crash by the time at which the broker last fetched the metadata log. A
+ * monitor recognizes a controlled shutdown only if it polls within half of {@code broker.session.timeout.ms} after the shutdown. A
+ * restarting broker is still reported as missing. With ZooKeeper, and before Kafka 4.0, a broker that is down is reported as "not
+ * registered".
  */
 public sealed interface BrokerFinding extends HealthFinding {
     /**
@@ -30,11 +31,11 @@ public sealed interface BrokerFinding extends HealthFinding {
 
     /** The observed state of a broker that is not online. */
     enum Absence {
-        /** The broker is registered but fenced, and is presumed dead in the absence of other evidence. */
+        /** The broker is registered but fenced. It is presumed dead, because nothing indicates that it is starting or was shut down. */
         FENCED("fenced"),
         /** The broker was shut down rather than killed: it fetched the metadata log until it was fenced. */
         SHUT_DOWN("shut down"),
-        /** The broker is fenced but fetching the metadata log: it is starting, or shut down in the last few seconds. */
+        /** The broker is fenced but fetching the metadata log: it is either starting, or it was shut down in the last few seconds. */
         STARTING("starting or shutting down"),
         /** The broker hosts replicas or is expected, but the cluster does not list it. */
         NOT_REGISTERED("not registered");
@@ -99,7 +100,7 @@ public sealed interface BrokerFinding extends HealthFinding {
      * broker list reflects this only after {@code broker.session.timeout.ms} (9 s by default).
      *
      * @param brokers the broker ids
-     * @param longest the longest time for which any of them has not been caught up
+     * @param longest the longest time since one of these brokers was last caught up with the metadata log
      */
     record BrokersSilent(List<Integer> brokers, Duration longest) implements BrokerFinding {
         /** Copies the brokers. */
@@ -142,7 +143,8 @@ public sealed interface BrokerFinding extends HealthFinding {
     }
 
     /**
-     * Brokers that host no replicas and have long been fenced are still registered, so new partitions can be placed on them.
+     * Some brokers host no replicas and have been fenced for a long time, but are still registered. Kafka can therefore still place new
+     * partitions on these brokers.
      *
      * @param brokers the broker ids
      * @param after how long a broker must be fenced to be reported

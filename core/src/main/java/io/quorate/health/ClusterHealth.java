@@ -71,8 +71,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns a copy of this result that includes findings about transactions. They are passed separately because {@code ClusterObserver}
-     * does not read transactions.
+     * Returns a copy of this result that includes findings about transactions. The transactions are passed separately because
+     * {@code ClusterObserver} does not read transactions.
      *
      * @param open the transactions that have been open for a long time
      * @param at when they were observed
@@ -159,10 +159,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the health as a JSON object with {@code clusterId}, {@code observedAt}, {@code status}, {@code stale},
-     * {@code findings} and {@code causes}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the health as a JSON object with {@code clusterId}, {@code observedAt}, {@code status}, {@code stale},
+     * {@code findings} and {@code causes}} See {@code docs/json.md}.
      */
     public String toJson() {
         return HealthJson.of(this);

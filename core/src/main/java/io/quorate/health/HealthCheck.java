@@ -21,8 +21,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>The check requires every section of the cluster state, such as brokers, topics and configs. A missing or partial section is reported
- * as a finding, and the cluster then does not count as healthy. Time and memory grow with the partition count; no object is allocated for a
- * healthy partition.
+ * as a finding, and the cluster is then not reported as healthy. Time and memory grow with the partition count; no object is allocated for
+ * a healthy partition.
  *
  * <p>Thread-safe.
  */
@@ -44,8 +44,8 @@ public final class HealthCheck {
     }
 
     /**
-     * Evaluates a cluster without a previous result. Conditions that must persist to be reported, such as a stale registration, are not
-     * detected.
+     * Evaluates a cluster without a previous result. Some problems are reported only after they have lasted for some time, for example a
+     * broker that stays fenced. This method cannot detect those problems.
      *
      * @param now the observed cluster state
      * @return the cluster health
@@ -93,7 +93,8 @@ public final class HealthCheck {
 
     /**
      * Adds findings on transactions and tiered storage, which a {@link ClusterState} does not cover. If either was requested but could not
-     * be read, the cluster is degraded at best.
+     * be read, the status is {@link HealthStatus#DEGRADED} or worse. The status is not affected if the cluster does not support the read,
+     * or if the read was denied and the policy ignores that section.
      *
      * @param verdict a result of {@code check}
      * @param transactions the long-running transactions

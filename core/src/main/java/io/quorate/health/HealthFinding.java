@@ -47,7 +47,7 @@ public sealed interface HealthFinding extends Finding
         };
     }
 
-    /** {@return what was observed, as sentences of bounded length} */
+    /** {@return a human-readable description of the problem, whose length is bounded} */
     String what();
 
     /** {@return the same as {@link #what()}} */

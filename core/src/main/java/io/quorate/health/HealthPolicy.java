@@ -194,8 +194,9 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how far a voter or broker may be behind the leader of the metadata quorum. The default is 5 s: more than {@code
-         * controller.quorum.fetch.timeout.ms} (2 s), because the reported times are already slightly old.
+         * Sets how far a voter or broker may be behind the leader of the metadata quorum. The default is 5 s. The default exceeds
+         * {@code controller.quorum.fetch.timeout.ms} (2 s), because the timestamps that the quorum reports are already slightly old when
+         * they are read.
          *
          * @param behind more than zero
          * @return this builder
@@ -207,7 +208,7 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how long a broker without replicas must be fenced before its registration is stale. The default is 24 h.
+         * Sets how long a broker without replicas must be fenced before its registration is reported as stale. The default is 24 h.
          *
          * @param fenced more than zero
          * @return this builder
@@ -237,8 +238,9 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets the fraction of partitions that may be led by a replica other than their in-sync preferred leader. The default is 0.10,
-         * which matches the default of {@code leader.imbalance.per.broker.percentage}.
+         * Sets the tolerated leader imbalance, as a fraction of all partitions. A partition is imbalanced if its preferred leader is in
+         * sync but is not the current leader. The default is 0.10, which matches the default of
+         * {@code leader.imbalance.per.broker.percentage}.
          *
          * @param ratio 0 to 1
          * @return this builder
@@ -253,11 +255,13 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets the sections that are expected to be unavailable, because the principal may not read them, the cluster does not support
-         * them, or they are not requested. Such a section gives an INFO finding and the cluster can still be healthy. A request that fails
-         * for any other reason is still reported. By default, every section is required.
+         * Sets the sections of the cluster state that are expected to be unavailable. A section may be unavailable because the principal
+         * may not read it, the cluster does not support it, or it was not requested. In these cases, an ignored section produces only an
+         * INFO finding, and the cluster can still be healthy. A request that fails for any other reason is still reported. By default,
+         * every section is required.
          *
-         * <p>Brokers and topics cannot be ignored. If you ignore the quorum, you are not told when the brokers' metadata is stale.
+         * <p>Brokers and topics cannot be ignored. If you ignore the quorum, the health check cannot detect that the brokers' metadata is
+         * stale.
          *
          * @param sections the sections to ignore; replaces those of an earlier call
          * @return this builder
@@ -288,9 +292,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Limits the health check to the topics that the principal may describe. Hidden topics are then an INFO finding. If not
-         * set, they make
-         * the status {@link HealthStatus#UNKNOWN}.
+         * Limits the health check to the topics that the principal may describe. Hidden topics are then an INFO finding. By default, hidden
+         * topics make the status {@link HealthStatus#UNKNOWN}.
          *
          * @return this builder
          */
@@ -300,8 +303,10 @@ public final class HealthPolicy {
         }
 
         /**
-         * Makes {@code retention-at-risk} an INFO finding instead of a warning. Use it if every broker has the fix of KAFKA-17584, as
-         * Kafka 3.7.2 and 3.8.1 do. Quorate cannot tell, because brokers do not report their patch release.
+         * Makes {@code retention-at-risk} an INFO finding instead of a warning. The finding warns of KAFKA-17584: after a dynamic log
+         * config change, a broker may use seven days instead of a retention time that is set in hours or minutes. Call this method if every
+         * broker has the fix, as Kafka 3.7.2 and 3.8.1 do. Quorate cannot detect the fix, because brokers do not report their patch
+         * release.
          *
          * @return this builder
          */

@@ -22,8 +22,8 @@ public enum HealthSection {
     /** Topics, their partitions, leaders and in-sync replicas. */
     TOPICS,
     /**
-     * {@code min.insync.replicas} and the other topic configs. If a Kafka service does not report replica lists, the missing lists also
-     * count as part of this section.
+     * {@code min.insync.replicas} and the other topic configs. Some Kafka services do not report the replicas of a partition. The health
+     * check reports those missing replica lists under this section too.
      */
     TOPIC_CONFIGS,
     /** The per-broker configs. */

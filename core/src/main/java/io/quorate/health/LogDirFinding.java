@@ -81,10 +81,12 @@ public sealed interface LogDirFinding extends HealthFinding {
     }
 
     /**
-     * Log dirs are low on disk space. For the fullest, {@link #what()} names the largest topics and the bytes not used by its replicas, and
-     * {@link #remedy()} the goal to plan. Those bytes include indexes, the metadata log, replicas that are being deleted or copied from
-     * another log dir, and other log dirs on the same volume. A finding built from a list of your own lacks these details, and
-     * {@code equals} ignores them.
+     * Log dirs are low on disk space. For the fullest log dir, {@link #remedy()} suggests a reassignment goal that would free space, and
+     * {@link #what()} names the largest topics. {@code what()} also reports how much of the volume is used by data other than the replicas
+     * in that log dir. This other data includes indexes, the metadata log, and other log dirs on the same volume. It also includes replicas
+     * that are being deleted or copied from another log dir.
+     *
+     * <p>These details are missing if you construct the finding from your own list of log dirs. {@code equals} ignores the details.
      *
      * @param logDirs the affected log dirs, the fullest first
      * @param severity critical if one of them is almost full

@@ -116,7 +116,7 @@ public sealed interface QuorumFinding extends HealthFinding {
      * @param behind the node ids of the lagging voters
      * @param voters the number of voters
      * @param tolerated how many may be down before the finding is critical
-     * @param replaced the lagging voters that run with a new metadata directory, so that starting them does not help
+     * @param replaced the lagging voters whose metadata directory was replaced. Restarting these voters does not return them to the quorum
      */
     record Degraded(List<Integer> behind, int voters, int tolerated, List<ReplacedVoter> replaced)
             implements QuorumFinding {

@@ -140,7 +140,8 @@ public sealed interface SettingFinding extends HealthFinding
     }
 
     /**
-     * Tools have announced that they are working on the cluster (see {@link io.quorate.cluster.Claim}), or those claims could not be read.
+     * The cluster has active claims, or its claims could not be read. A {@link io.quorate.cluster.Claim} is a marker with which a tool
+     * announces that it is working on the cluster.
      *
      * @param claims the claims that are in effect
      */

@@ -56,7 +56,7 @@ public sealed interface SightFinding extends HealthFinding {
      * Some state could not be read, or was not requested.
      *
      * @param gaps the missing state
-     * @param status the best status that the cluster can have with these gaps
+     * @param status the best status that the cluster can have while this state is missing
      */
     record NotObserved(List<Gap> gaps, HealthStatus status) implements SightFinding {
         /** Copies the gaps. */
@@ -121,8 +121,8 @@ public sealed interface SightFinding extends HealthFinding {
 
     /**
      * Some state is never available on this cluster: the Kafka release does not report it, kafka-clients is too old to request it, or the
-     * policy ignores it. Topic configs that the principal may not read are also reported here, as long as all replicas of the topic are in
-     * sync.
+     * {@link HealthPolicy} ignores it. Topic configs that the principal may not read are also reported here, as long as all replicas of the
+     * topic are in sync.
      *
      * @param gaps the unavailable state
      * @param severity a warning if the health status depends on any of the unavailable state

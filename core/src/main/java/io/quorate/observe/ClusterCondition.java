@@ -12,7 +12,8 @@ public interface ClusterCondition {
      * Returns the reasons why the condition is not met.
      *
      * @param state the observed cluster state
-     * @return a sentence for each reason; empty if the condition holds. A section that could not be read is also a reason
+     * @return a sentence for each reason; empty if the condition holds. If the condition needs a {@link Section} that could not be read,
+     *     the failed read is listed as a reason
      */
     List<String> missing(ClusterState state);
 

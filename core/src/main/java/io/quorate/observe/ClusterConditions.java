@@ -99,11 +99,7 @@ public final class ClusterConditions {
         };
     }
 
-    /**
-     * Returns a condition that no partition is being reassigned. Needs {@link Section#REASSIGNMENTS}.
-     *
-     * @return the condition
-     */
+    /** {@return a condition that no partition is being reassigned} Needs {@link Section#REASSIGNMENTS}. */
     public static ClusterCondition noReassignment() {
         return state -> {
             List<String> missing = gaps(state.reassignments());

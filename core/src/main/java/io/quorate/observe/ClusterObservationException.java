@@ -30,14 +30,15 @@ public final class ClusterObservationException extends KafkaOperationException {
     }
 
     /**
-     * {@return a copy of this exception whose message and gap include the diagnosis, or this exception if the diagnosis found no problem}
+     * {@return a copy of this exception with the diagnosis added to its message and to {@link #gap()}} If the diagnosis found no problem,
+     * this exception itself is returned.
      * @param diagnosis a diagnosis of the settings of the client that failed
      */
     public ClusterObservationException withDiagnosis(ConnectionDiagnosis diagnosis) {
         return diagnosis.isSuccess() ? this : new ClusterObservationException(this, diagnosis);
     }
 
-    /** {@return what could not be read} */
+    /** {@return the data that could not be read, and the cause} */
     public Gap gap() {
         return gap;
     }

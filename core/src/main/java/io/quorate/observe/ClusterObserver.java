@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>Data that brokers serve locally is requested concurrently. Topics are requested in batches of at most 200, and each online broker
  *       is queried separately. Each call has its own timeout.
  *   <li>Requests that brokers forward to the active controller are sent last, because without a quorum they would delay the others.
- *   <li>A failed request is recorded as a {@link io.quorate.cluster.Gap} in the affected {@link Section} of the state. It never makes the
- *       section look empty.
+ *   <li>A failed request is recorded as a {@link io.quorate.cluster.Gap} in the affected {@link Section} of the state. A section that could
+ *       not be read is therefore never mistaken for an empty section.
  * </ol>
  *
- * <p>A client with {@code bootstrap.controllers} reads the quorum and the features even while all brokers are down; the sections
- * that only brokers serve are then {@code UNSUPPORTED}.
+ * <p>A client with {@code bootstrap.controllers} reads the quorum and the features even while all brokers are down. With such a client,
+ * each section that only brokers serve has a gap of kind {@code UNSUPPORTED}.
  *
  * <p>A section that an older Kafka release does not support has an {@code UNSUPPORTED} gap.
  * Thread-safe. The caller owns {@code Admin} and closes it.
@@ -123,9 +123,10 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets the overall timeout of each {@link ClusterObserver#observe()}, including retries. It runs on the system clock. A section
-         * that is not read in time has an {@code UNREACHABLE} gap; if the broker list is not read in time, {@code observe()} throws. If not
-         * set, only {@link #callTimeout} applies.
+         * Sets the overall timeout of each {@link ClusterObserver#observe()}, including retries. The timeout is measured with the system
+         * clock. A section that is not read in time is marked with a {@link io.quorate.cluster.Gap} of kind {@code UNREACHABLE}. If the
+         * broker list is not read in time, {@code observe()} throws {@link ClusterObservationException}. If not set, only
+         * {@link #callTimeout} applies.
          *
          * @param limit zero or more; with zero no request is sent
          * @return this builder
@@ -152,8 +153,8 @@ public final class ClusterObserver {
 
         /**
          * Sets the sections to read in addition to the brokers. By default, all are read. If a topic has fewer replicas than its
-         * {@code min.insync.replicas}, the broker's release decides whether the topic accepts writes. The observer then also reads features
-         * and broker configs, as far as they are needed and the principal may read them.
+         * {@code min.insync.replicas}, the broker's release decides whether the topic accepts writes. To determine the release in that
+         * case, the observer also reads the features and broker configs that it needs, provided that the principal may read them.
          *
          * @param wanted the sections
          * @return this builder
@@ -179,7 +180,7 @@ public final class ClusterObserver {
          * not describe, so only a request by name distinguishes a denied topic from a missing one. The default is none.
          *
          * @param names the topics. A topic that does not exist is absent from the state, and a topic that the principal may not describe is
-         *     reported as a gap
+         *     reported as a {@link io.quorate.cluster.Gap}
          * @return this builder
          */
         public Builder topicsByName(Set<String> names) {
@@ -200,8 +201,8 @@ public final class ClusterObserver {
 
         /**
          * Sets the topics whose configs are read for {@link Section#TOPIC_CONFIGS}. The principal needs DESCRIBE_CONFIGS on each of these
-         * topics. For other topics, the state has neither configs nor a gap. If no topic is selected, no request is sent. If not set, the
-         * configs of all observed topics are read.
+         * topics. The configs of other topics are absent from the state, and their absence is not reported as a failed read. If no topic is
+         * selected, no request is sent. If not set, the configs of all observed topics are read.
          *
          * @param wanted tests a topic name
          * @return this builder
@@ -212,8 +213,8 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets further topic configs to read, in addition to those that affect safety and those that are set on the topic. The
-         * default is none.
+         * Sets additional topic configs to read. The default is none. The observer already reads the configs that are set on the topic and
+         * the configs that affect safety, such as {@code min.insync.replicas}.
          *
          * @param keys spelled as Kafka spells them
          * @return this builder
@@ -225,8 +226,8 @@ public final class ClusterObserver {
 
         /**
          * Acknowledges that the principal may describe every topic. The observer cannot verify this if the principal lacks DESCRIBE on the
-         * cluster, or if the service reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic refuse to run
-         * in those cases. Topics that are known to be hidden are reported either way.
+         * cluster, or if the service reports neither log dirs nor ACLs. In those cases, operations that could harm a hidden topic refuse to
+         * run unless you call this method. Topics that are known to be hidden are reported either way.
          *
          * @return this builder
          */
@@ -236,8 +237,9 @@ public final class ClusterObserver {
         }
 
         /**
-         * Leaves {@link ClusterState#topicVisibility()} unknown. Use it for frequent polls and for callers that need only some topics. If
-         * not set, visibility is checked whenever topics are listed. The check takes a few more requests unless log dirs are read anyway.
+         * Skips the check for topics that ACLs hide from the principal, so {@link ClusterState#topicVisibility()} is unknown. Use this
+         * method for frequent polls and for callers that need only some topics. If not set, visibility is checked whenever topics are
+         * listed. The check takes a few more requests unless log dirs are read anyway.
          *
          * @return this builder
          */

@@ -79,7 +79,7 @@ public final class ClusterWatch {
     }
 
     /**
-     * Waits. Changes nothing in the cluster.
+     * Waits until the condition is met. Changes nothing in the cluster.
      *
      * @param condition what to wait for
      * @param timeout how long to wait; the last poll may end up to a few call timeouts later

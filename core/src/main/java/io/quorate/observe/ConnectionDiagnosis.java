@@ -174,10 +174,8 @@ public final class ConnectionDiagnosis implements OperationResult {
     }
 
     /**
-     * Returns the diagnosis as a JSON object with {@code success}, {@code text}, {@code problem}, {@code summary}, {@code remedy},
-     * {@code passed} and {@code warnings}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the diagnosis as a JSON object with {@code success}, {@code text}, {@code problem}, {@code summary}, {@code remedy},
+     * {@code passed} and {@code warnings}} See {@code docs/json.md}.
      */
     @Override
     public String toJson() {

@@ -33,11 +33,11 @@ import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Reads the features and protocol versions that each node supports; {@code Upgrades.brokerVersions} in {@code quorate-upgrade} derives the
+ * Reads the features and protocol versions that each node supports. {@code Upgrades.brokerVersions} in {@code quorate-upgrade} derives the
  * Kafka release from them. The probe asks brokers for their supported features through {@code Admin}. If those features do not include
- * {@code metadata.version}, it also reads {@code inter.broker.protocol.version}. Controllers, and brokers that answered neither request,
- * get an {@code ApiVersions} request on a separate connection. That request needs no authorization, but the node's endpoint must be set on
- * the builder.
+ * {@code metadata.version}, the probe also reads the broker's {@code inter.broker.protocol.version}. If neither response identifies the
+ * broker's release, the probe sends an {@code ApiVersions} request on a separate connection. Controllers are always queried with
+ * {@code ApiVersions}. That request needs no authorization, but the node's endpoint must be set on the builder.
  *
  * <p>Tested on Kafka 2.1 to 4.3. It changes nothing in the cluster. Thread-safe. The caller owns {@code Admin}.
  */
@@ -71,7 +71,7 @@ public final class KafkaVersionProbe {
      *
      * @param brokers nodes that {@code Admin} can reach
      * @param controllers nodes that {@code Admin} cannot reach; a node in both sets is queried as a broker
-     * @return the result for each node, by node id; failed requests appear as gaps
+     * @return the result for each node, by node id. Each failed request is recorded as a {@link Gap} in the node's result
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Map<Integer, NodeSoftware> observe(Set<Integer> brokers, Set<Integer> controllers) {
@@ -122,7 +122,7 @@ public final class KafkaVersionProbe {
      * Reads the finalized feature levels as one broker sees them. Brokers learn of a change at different times.
      *
      * @param broker a node that {@code Admin} can reach
-     * @return the levels by feature; a gap while the broker does not know them
+     * @return the levels by feature; unavailable if the broker does not know the levels yet
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, Integer>> finalizedFeatures(int broker) {
@@ -146,7 +146,7 @@ public final class KafkaVersionProbe {
      * enabled, the migration from ZooKeeper is not finalized. Brokers do not report this state.
      *
      * @param controller a node whose endpoint was set on the builder
-     * @return whether migration is enabled; a gap if the controller did not respond
+     * @return whether migration is enabled; unavailable if the controller did not respond
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Boolean> isMigratingFromZooKeeper(int controller) {

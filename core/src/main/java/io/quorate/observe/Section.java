@@ -13,7 +13,7 @@ public enum Section {
     FEATURES,
     /** Topics and partitions. */
     TOPICS,
-    /** The topic configs that affect safety. */
+    /** The topic configs that affect safety, such as {@code min.insync.replicas}. */
     TOPIC_CONFIGS,
     /** The broker configs that affect safety, and the cluster-wide defaults. */
     BROKER_CONFIGS,

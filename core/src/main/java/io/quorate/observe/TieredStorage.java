@@ -43,8 +43,8 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Needs Kafka 3.9 (KIP-1005), {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the topics, and {@code DESCRIBE} on the cluster.
  * Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>Uploads that are delayed on purpose ({@code remote.copy.lag.ms}, Kafka 4.4) count as behind. A cluster without
- * tiered topics gets no extra request.
+ * <p>Uploads that are delayed on purpose ({@code remote.copy.lag.ms}, Kafka 4.4) are also reported as behind. If the cluster has no tiered
+ * topics, no requests for upload progress are sent.
  */
 public final class TieredStorage {
     private static final String UPLOADS = "uploads of ";
@@ -70,7 +70,7 @@ public final class TieredStorage {
      *
      * @param admin a client of the cluster; the caller closes it
      * @param callTimeout the timeout of each call
-     * @param time the clock by which retention is counted
+     * @param time the clock that determines whether records are older than their retention time
      * @return the reader
      * @throws IllegalArgumentException if the timeout is not more than zero
      */
@@ -81,7 +81,7 @@ public final class TieredStorage {
     /**
      * Reads all tiered partitions once. Blocks for a few call timeouts at most.
      *
-     * @return the partitions, sorted, with gaps for failed reads
+     * @return the partitions, sorted, with a {@link Gap} for each failed read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<TieredPartition>> observe() {
@@ -99,10 +99,10 @@ public final class TieredStorage {
     }
 
     /**
-     * Like {@link #observe()}, for a cluster that you have just read. Sends no request if it has no tiered topic.
+     * Like {@link #observe()}, for a cluster that you have just read. Sends no request if the cluster has no tiered topic.
      *
      * @param cluster the cluster, with its topics and their configs
-     * @return the partitions, sorted, with gaps for failed reads
+     * @return the partitions, sorted, with a {@link Gap} for each failed read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<TieredPartition>> observe(ClusterState cluster) {

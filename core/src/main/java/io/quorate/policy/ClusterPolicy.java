@@ -9,12 +9,13 @@ import io.quorate.topic.TopicPolicies;
  * {@code Quorate.policy()} compares it with a cluster.
  *
  * @param topics the declared topics
- * @param access the declared ACLs, quotas and users; its owned names also apply to topics
+ * @param access the declared ACLs, quotas and users. The {@linkplain io.quorate.topic.Ownership names that this access policy owns} also
+ *     apply to topics, unless {@code topics} declares owned names itself
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
     /**
-     * Makes the topic policies {@linkplain TopicPolicies#exactFor exact} for the owned names: an undeclared topic with such a name is a
-     * violation.
+     * Creates a policy. If a topic exists under an {@linkplain io.quorate.topic.Ownership owned name} but is not declared, the topic
+     * violates the policy. See {@link TopicPolicies#exactFor}.
      */
     public ClusterPolicy {
         topics = topics.exactFor(access.owned());

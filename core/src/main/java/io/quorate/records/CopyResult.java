@@ -48,10 +48,11 @@ public final class CopyResult implements OperationResult {
 
     /**
      * Returns the offsets to resume from with {@link RecordQuery#fromOffsets}. After a failed write, resuming at these offsets may repeat
-     * records that were in flight. A partition that did not respond when the copy started is missing from the map, unless the query has a
-     * start offset for it.
+     * records that were in flight. If a partition could not be read when the copy started, the map includes that partition only if the
+     * query specifies its start offset.
      *
-     * @return by source partition, the first offset that was not copied, filtered out by the query, or skipped as a gap
+     * @return the first unprocessed offset of each source partition. An offset is processed if its record was copied, was filtered out by
+     *     the query, or was skipped and reported in {@link #gaps()}
      */
     public SortedMap<Integer, Long> nextOffsets() {
         return read.nextOffsets();
@@ -62,7 +63,10 @@ public final class CopyResult implements OperationResult {
         return read.heldBack();
     }
 
-    /** {@return the read failures, the first write failures, and the keys that may have a stale value in the target} */
+    /**
+     * {@return the problems of the copy} The list contains the read failures and the first write failures. It also has an entry if the
+     * target topic may not have the newest value of every key.
+     */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();
     }

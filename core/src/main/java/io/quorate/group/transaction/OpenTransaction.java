@@ -17,9 +17,10 @@ import org.apache.kafka.common.TopicPartition;
  * @param writer the producer that started the transaction
  * @param standing the state of the transaction according to its coordinator
  * @param firstOffset the offset of its first record in the partition
- * @param since its start time or, if the coordinator does not know the transaction, the time of its last write to the partition
- * @param waitingGroups the groups whose committed offset is at or before {@code firstOffset}. Those that use {@code read_committed} are or
- *     will be blocked; brokers do not know a group's isolation level
+ * @param since the start time of the transaction. If the coordinator does not know the transaction, this is the time of the transaction's
+ *     last write to the partition
+ * @param waitingGroups the groups whose committed offset is at or before {@code firstOffset}. The transaction blocks only groups that use
+ *     {@code read_committed}. The other groups are listed too, because brokers do not know a group's isolation level
  */
 public record OpenTransaction(
         TopicPartition partition,
@@ -47,7 +48,7 @@ public record OpenTransaction(
         ONGOING,
         /** The transaction is open in the partition but not on the coordinator, so it will never complete. */
         HANGING,
-        /** Not every coordinator answered, or the principal may not describe every transactional id. */
+        /** The state is unknown, because a coordinator did not respond or the principal may not describe every transactional id. */
         UNKNOWN
     }
 

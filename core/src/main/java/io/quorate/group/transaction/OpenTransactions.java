@@ -35,7 +35,7 @@ import org.apache.kafka.common.TopicPartition;
  * Finds long-running and hanging transactions. It changes nothing in the cluster; use {@link TransactionChanges} to abort transactions.
  *
  * <ol>
- *   <li>An open transaction holds the last stable offset below the high watermark. Both offsets are fetched for all partitions, at most
+ *   <li>An open transaction keeps the last stable offset below the high watermark. Both offsets are fetched for all partitions, at most
  *       1000 per request, and only partitions where they differ are examined further.
  *   <li>The leaders of those partitions report the producers that have open transactions. Each transaction is then looked up on the
  *       transaction coordinators.
@@ -43,8 +43,9 @@ import org.apache.kafka.common.TopicPartition;
  * </ol>
  *
  * <p>Needs Kafka 3.0, {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without that {@code DESCRIBE} permission,
- * a transaction that no coordinator lists is {@code UNKNOWN}, not hanging. A missing ACL is normally reported as a gap. The gap is omitted
- * if {@link Builder#openFor} is not set and record timestamps show that the open transactions are too recent to be reported.
+ * a transaction that no coordinator lists is {@code UNKNOWN}, not hanging. If a missing ACL prevents a read, the result normally includes a
+ * {@link Gap} that describes the failed read. That gap is omitted when record timestamps show that the open transactions are too recent to
+ * be reported anyway. If {@link Builder#openFor} is set, the gap is always included.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -214,8 +215,9 @@ public final class OpenTransactions {
         }
 
         /**
-         * Reports every transaction that has been open for this long, including healthy ones. If not set, a transaction must be older
-         * than {@link #LONGER_THAN_ALLOWED}, and an {@code ONGOING} one must also be a minute past its own {@code transaction.timeout.ms}.
+         * Reports every transaction that has been open for this long, including healthy ones. By default, a transaction is reported only if
+         * it is older than {@link #LONGER_THAN_ALLOWED}. In that default case, an {@code ONGOING} transaction must also be a minute past
+         * its own {@code transaction.timeout.ms}.
          *
          * <p>The age of a hanging transaction is measured from the timestamp of its last record.
          *

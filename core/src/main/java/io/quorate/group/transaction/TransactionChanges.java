@@ -79,9 +79,9 @@ public final class TransactionChanges {
     }
 
     /**
-     * Like {@link #plan}, but also aborts transactions whose standing is {@code UNKNOWN}. Use it if a coordinator is permanently lost. If
-     * that coordinator had already decided to commit a transaction, that transaction ends up committed in some partitions and aborted in
-     * others.
+     * Like {@link #plan}, but also aborts transactions whose state on the coordinator is {@link OpenTransaction.Standing#UNKNOWN}. Use this
+     * method if a coordinator is permanently lost. If that coordinator had already decided to commit a transaction, that transaction ends
+     * up committed in some partitions and aborted in others.
      *
      * @param chosen the transactions to end
      * @return the plan

@@ -102,11 +102,7 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
                 Repeats.same(text.toString().lines().map(line -> line + "\n").toList()));
     }
 
-    /**
-     * Returns the plan as a JSON object with {@code ends}, {@code problems} and {@code text}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the plan as a JSON object with {@code ends}, {@code problems} and {@code text}} See {@code docs/json.md}. */
     @Override
     public String toJson() {
         return approval()

@@ -41,10 +41,8 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
     }
 
     /**
-     * Returns the result as a JSON object with {@code success}, {@code text}, {@code ended} and {@code left}. See
+     * {@return the result as a JSON object with {@code success}, {@code text}, {@code ended} and {@code left}} See
      * {@code docs/json.md}.
-     *
-     * @return the JSON
      */
     @Override
     public String toJson() {

@@ -16,7 +16,8 @@ import java.util.OptionalLong;
  * @param status the worst status of any of its partitions
  * @param reason a human-readable reason, which names the partition
  * @param lag the total lag; empty if the committed offsets could not be read
- * @param maxLag the largest partition lag, in offsets; empty if no lag is known, or if some are unknown and all others are 0
+ * @param maxLag the largest partition lag, in offsets; empty if no partition has a known lag. Also empty if the lag of some partitions is
+ *     unknown and the lag of all other partitions is 0
  * @param behind the age of the oldest unconsumed record; empty in the same cases as {@code maxLag}
  * @param members the number of members; empty if the group could not be described
  */
@@ -36,10 +37,8 @@ public record GroupHealth(
     }
 
     /**
-     * Returns the verdict as a JSON object with {@code groupId}, {@code status}, {@code reason}, {@code lag}, {@code maxLag},
-     * {@code behind} and {@code members}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the verdict as a JSON object with {@code groupId}, {@code status}, {@code reason}, {@code lag}, {@code maxLag},
+     * {@code behind} and {@code members}} See {@code docs/json.md}.
      */
     public String toJson() {
         return JsonWriter.lines(JsonObject.of("groupId", groupId)

@@ -5,11 +5,12 @@ import io.quorate.internal.text.Text;
 import java.time.Duration;
 
 /**
- * How long a group has been behind: the age of the next record that it will read. The log is assumed to grow evenly between two polls.
+ * How long a group has been behind: the age of the next record that it will read. The age is estimated from the log end offsets that the
+ * health monitor reads at each poll. The log is assumed to grow evenly between two polls.
  *
  * @param atLeast a lower bound of the age, never negative; zero if the group has no lag
- * @param exact {@code false} if the record was written before the earliest remembered poll of its partition, or if some log end offset is
- *     unknown
+ * @param exact {@code false} if the record was written before the oldest poll that the monitor still retains for the partition, or if some
+ *     log end offset is unknown
  */
 public record LagTime(Duration atLeast, boolean exact) {
     /** No lag. */

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
  * <ul>
  *   <li>A scrape reads all values from the latest snapshot, and never queries the cluster.
  *   <li>An unknown value is never reported as 0. It is NaN or has no series, and {@code kafka_health_status} shows that data is missing. If
- *       the metadata quorum is unreadable or has no leader, the brokers' metadata may be stale. Problems are then still reported, but
- *       healthy values are reported as unknown.
+ *       the metadata quorum is unreadable or has no leader, the brokers' metadata may be stale. In that case, values that indicate a
+ *       problem are still reported, but values that look healthy are reported as unknown.
  *   <li>The number of series is bounded. A topic has its own series only while it has a problem; {@code topic="__total__"} covers all
  *       topics. Series dropped by a limit are counted in {@code kafka_health_series_left_out}. Meters of topics, groups and brokers that no
  *       longer exist are removed.
@@ -174,7 +174,8 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many topics have their own series in a meter; those with the most unhealthy partitions come first. The default is 200.
+         * Sets how many topics have their own series in a meter. The topics with the most unhealthy partitions have priority. The default
+         * is 200.
          *
          * @param topics 0 or more
          * @return this builder
@@ -185,10 +186,10 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many groups have series of their own. Groups that were seen in use in the last 24 hours have priority. A group is in use
-         * if it has members or is consuming. Ties go first to groups with an alarming status (stalled, stopped or rewound), then to the
-         * most recently used group, then to the largest lag. A group that stopped before the monitor started therefore ranks below all
-         * running groups. If not set, the limit is 500.
+         * Sets how many groups have series of their own. If there are more groups, they are ranked as follows. Groups that had members or
+         * were consuming in the last 24 hours come first. Ties are decided in favor of groups that are stalled, stopped or rewound.
+         * Remaining ties are decided by the most recent activity, and then by the largest lag. A group that stopped before the monitor
+         * started therefore ranks below all running groups. If not set, the limit is 500.
          *
          * @param groups 0 or more
          * @return this builder
@@ -233,11 +234,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
             return this;
         }
 
-        /**
-         * Returns the metrics, which listen to the monitor from now on.
-         *
-         * @return the metrics, not yet bound to a registry
-         */
+        /** {@return the metrics, which listen to the monitor from now on} They are not yet bound to a registry. */
         public ClusterMetrics build() {
             ClusterMetrics metrics = new ClusterMetrics(this);
             source.add().accept(metrics.listener);

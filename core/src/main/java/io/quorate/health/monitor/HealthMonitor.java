@@ -31,20 +31,22 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The last snapshot, liveness and readiness are available without blocking, whatever the state of the cluster.
- *   <li>Unknown state never counts as healthy. A snapshot lists the data that could not be read, and the readiness check fails if the
+ *   <li>Unknown state is never reported as healthy. A snapshot lists the data that could not be read, and the readiness check fails if the
  *       snapshot is too old.
  *   <li>The monitor survives a full outage. After three polls without a response it backs off, retries with one cheap request, and creates
- *       a new client if the old one does not recover. While every bootstrap address refuses connections, the monitor keeps no client open,
- *       so that kafka-clients logs nothing. Every poll tests those addresses, so the first poll after the outage reads the cluster. After a
- *       rejected login or certificate, the monitor waits up to six poll intervals between attempts.
+ *       a new client if the old one does not recover. While every bootstrap address refuses connections, the monitor keeps its client
+ *       closed, so that kafka-clients does not log connection errors. The monitor still tests those addresses at every poll, and resumes
+ *       reading the cluster at the first poll after the outage. After a rejected login or certificate, the monitor waits up to six poll
+ *       intervals between attempts.
  *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot reports how old each part
  *       of its data is.
  * </ol>
  *
- * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Every {@code logDirInterval}, the monitor reads the log
- * dirs and checks whether ACLs hide any topics. Every {@code configInterval}, it reads configs, features, open transactions and the upload
- * progress of tiered storage. If a read of transactions or tiered storage fails or finds a problem, that read is repeated at the next poll.
- * While the problem lasts, the pause between these reads grows up to {@code logDirInterval}.
+ * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Once per
+ * {@link HealthMonitorBuilder#logDirInterval logDirInterval}, the monitor reads the log dirs and checks whether ACLs hide any topics. Once
+ * per {@link HealthMonitorBuilder#configInterval configInterval}, it reads configs, features, open transactions and the upload progress of
+ * tiered storage. If a read of transactions or tiered storage fails or finds a problem, that read is repeated at the next poll. While the
+ * problem lasts, the pause between these reads grows up to {@code logDirInterval}.
  *
  * <p>A monitor that is limited to {@linkplain HealthMonitorBuilder#topics named topics} reads neither transactions nor tiered storage. At
  * every poll, it reads the principal's permissions on the named topics. It also rereads the configs of each named topic that has an
@@ -114,11 +116,7 @@ public final class HealthMonitor implements AutoCloseable {
         return Optional.ofNullable(latest).map(Latest::snapshot);
     }
 
-    /**
-     * Returns how old the last snapshot is. Never waits.
-     *
-     * @return the time since its poll started; empty if there is none yet
-     */
+    /** {@return the time since the poll of the last snapshot started; empty if there is no snapshot yet} Never waits. */
     public Optional<Duration> age() {
         return Optional.ofNullable(latest).map(last -> Duration.ofNanos(Math.max(0, time.nanos() - last.begun())));
     }
@@ -153,7 +151,7 @@ public final class HealthMonitor implements AutoCloseable {
      * Returns whether the cluster can be used, for a readiness endpoint. Never waits.
      *
      * @return not ok if there is no snapshot, if the last snapshot is older than three poll intervals, if
-     *     {@link HealthMonitorBuilder#readyWhile} rejects it, or if {@link #topicReadiness()} is {@code DOWN}
+     *     {@link HealthMonitorBuilder#readyWhile} rejects that snapshot, or if {@link #topicReadiness()} is {@code DOWN}
      */
     public ProbeAnswer readiness() {
         Latest last = latest;
@@ -177,8 +175,8 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Returns whether the topics of {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}.
-     * Never waits.
+     * Returns whether the topics set with {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}. Never
+     * waits.
      *
      * <p>The status is {@code UNKNOWN} before the first poll, and {@code DOWN} if the cluster is unreachable, the last snapshot is older
      * than three poll intervals, or the monitor is closed.
@@ -220,11 +218,7 @@ public final class HealthMonitor implements AutoCloseable {
         return last == null ? "" : ": a poll failed with " + last;
     }
 
-    /**
-     * Returns the monitor's counters. Never waits.
-     *
-     * @return the counters as they were after the last poll
-     */
+    /** {@return the monitor's counters as they were after the last poll} Never waits. */
     public MonitorCounters counters() {
         return counters;
     }

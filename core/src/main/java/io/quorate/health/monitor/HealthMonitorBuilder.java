@@ -113,8 +113,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets the health policy. The default is {@link HealthPolicy#defaults}. If {@link #topics} is set, the default policy ignores the
-     * sections that are not read.
+     * Sets the health policy. The default is {@link HealthPolicy#defaults}. If {@link #topics} is set, the default policy ignores the parts
+     * of the cluster state that the monitor does not read.
      *
      * @param rules the policy
      * @return this builder
@@ -137,13 +137,15 @@ public final class HealthMonitorBuilder {
 
     /**
      * Limits the monitor to the topics that an application needs. The cluster state that the monitor reads then contains only the brokers
-     * and these topics. A custom {@link #policy} must ignore the other sections of the state. By default, the whole cluster is monitored.
+     * and these topics. A custom {@link #policy} must exclude the other parts of the cluster state with
+     * {@link HealthPolicy.Builder#ignoring}. By default, the whole cluster is monitored.
      *
-     * <p>This does not limit the consumer groups: each poll still reads every group, and the end offsets of its topics. On a shared
+     * <p>This setting does not limit the consumer groups: each poll still reads every group, and the end offsets of its topics. On a shared
      * cluster, add {@link #withoutGroups()} or {@link #groups}.
      *
-     * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. An application may create them just after the monitor starts.
-     * While the topics are still {@code DOWN}, the monitor therefore pauses at most a second between polls, for the first 30 pauses.
+     * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. An application may create them just after the monitor starts. To
+     * detect the new topics quickly, the monitor initially waits at most one second between polls. It switches to the normal poll interval
+     * after 30 polls, or as soon as the status of the topics is no longer {@code DOWN}.
      *
      * @param names the topics; the monitor is not ready while one of them is missing
      * @return this builder

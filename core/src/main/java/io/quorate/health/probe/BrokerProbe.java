@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * registered but hung, which metadata does not show.
  *
  * <p>The probe topic has one partition for each broker, and that broker normally leads the partition. Only {@link #prepareTopic} creates
- * the topic. Each record has 8 bytes and is deleted after 10 minutes. At one probe per second, each replica of a partition therefore holds
+ * the topic. Each record has 8 bytes and is deleted after 10 minutes. At one probe per second, each replica of a partition therefore stores
  * less than 100 kB, in at most two segments of 1 MiB.
  *
  * <p>Thread-safe: concurrent runs execute one at a time.

@@ -53,7 +53,7 @@ public final class PolicyReconciler {
     }
 
     /**
-     * {@return a copy that knows the calling principal, so that no change locks it out of the cluster}
+     * {@return a copy of this reconciler that makes no change that would lock the given principal out of the cluster}
      *
      * @param who the principal that the client logs in as
      */
@@ -105,8 +105,8 @@ public final class PolicyReconciler {
 
     /**
      * Explains the plan that {@link #plan(PolicyReport, Mode, PolicyConsents)} makes, for use as a pull request check. Brokers validate the
-     * steps for topics and quotas if the principal may make them. Otherwise Apache Kafka's rules are checked locally, and the step says so.
-     * Changes nothing in the cluster.
+     * steps for topics and quotas if the principal is authorized to make those changes. Otherwise, the steps are checked locally against
+     * Apache Kafka's rules, and the report marks them as checked locally. Changes nothing in the cluster.
      *
      * @param report the report from {@link #observe}
      * @param mode the allowed changes
@@ -124,7 +124,7 @@ public final class PolicyReconciler {
      * @param policy the declared policy
      * @param mode the allowed changes
      * @param consents the accepted risks
-     * @return the drifts found, the changes made and the remaining drifts
+     * @return the differences found, the changes made and the remaining differences
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if the policy is for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
@@ -144,7 +144,7 @@ public final class PolicyReconciler {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if they were planned for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
-     * @deprecated ignores what the plan left out; use {@link #applyPlan}
+     * @deprecated use {@link #applyPlan}. This method can report success even if the plan leaves some policy violations unfixed
      */
     @Deprecated
     public Applied apply(PolicyChanges changes) {
@@ -155,7 +155,7 @@ public final class PolicyReconciler {
      * Applies changes that were planned earlier: topics first, then ACLs and quotas.
      *
      * @param changes the plan
-     * @return a success if every step was done and the plan left no violation out
+     * @return a success if every step was done and the plan leaves no policy violation unfixed
      * @throws IllegalArgumentException if it was planned for another cluster
      */
     public OperationResult applyPlan(PolicyChanges changes) {
@@ -182,7 +182,10 @@ public final class PolicyReconciler {
             access = List.copyOf(access);
         }
 
-        /** {@return whether every step was done; {@link PolicyReconciler#applyPlan} also fails if the plan left a violation out} */
+        /**
+         * {@return whether every step was done} Unlike the result of {@link PolicyReconciler#applyPlan}, this result ignores policy
+         * violations that the plan leaves unfixed.
+         */
         @Override
         public boolean isSuccess() {
             return steps().isSuccess();

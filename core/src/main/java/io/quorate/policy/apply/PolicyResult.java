@@ -10,7 +10,7 @@ import io.quorate.topic.PlanReport;
 import io.quorate.topic.apply.ReconcileResult;
 
 /**
- * The result of a reconciliation: the drifts found, the changes made and the remaining drifts.
+ * The result of a reconciliation: the differences found between the cluster and its policy, the changes made and the remaining differences.
  *
  * @param topics the result for topics
  * @param access the result for ACLs, quotas and users
@@ -26,7 +26,7 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
         return topics.explain().with("access", access.explain());
     }
 
-    /** {@return a human-readable summary of the changes made and the remaining drifts} */
+    /** {@return a human-readable summary of the changes made and the remaining differences} */
     @Override
     public String describe() {
         return Reasons.concat(topics.describe(), "\n", access.describe());
