@@ -55,9 +55,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@link #observe}, {@link #health}, {@link #topology} and {@link #backup} read the cluster and return what they found. {@link #topics},
- * {@link #groups} and the others return the API of one feature, which sends no request until you call it. In each of these APIs,
- * {@code plan} computes the changes, {@code apply} and {@code start} make them, and {@code describe()} on any plan or result returns
- * human-readable text.
+ * {@link #groups} and similar methods each return the API of one feature, without sending a request. In each of these APIs, {@code plan}
+ * computes the changes, {@code apply} and {@code start} make them, and {@code describe()} on any plan or result returns human-readable
+ * text.
  *
  * <p>To move replicas and to upgrade brokers, give this object to {@code Reassignments.of(quorate)} from {@code
  * quorate-reassignment} and to {@code Upgrades.of(quorate, ...)} from {@code quorate-upgrade}. To monitor a cluster continuously,
@@ -111,23 +111,23 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Creates the clients for a cluster, which need not be running. An outage or a wrong password is reported by the first call, with the
-     * address and the cause. Without TLS, this method waits up to half a second to see which protocol the ports speak. Login modules and
+     * address and the cause. Without TLS, this method waits up to half a second to detect the protocol of the ports. Login modules and
      * config providers are loaded with this thread's context class loader, whichever thread makes a call later. An application's settings
      * for groups, transactions, acknowledgements, serializers and interceptors are ignored. A {@code client.id} reaches the brokers
      * unchanged, so its quotas apply. If {@code client.id} is set, Quorate's clients register no MBeans, so that they do not displace the
      * MBeans of the application's clients with the same id.
      *
      * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or {@code fetch.max.wait.ms} is kept,
-     * and config providers work. {@code enable.idempotence=false} is respected, because some services need it; a retry can then write a
-     * record twice. {@code auto.offset.reset}, {@code isolation.level}, {@code linger.ms} and {@code fetch.min.bytes} are replaced with
-     * Quorate's own values. The producer has one request in flight for each broker, so that retries keep the order: raise
-     * {@code batch.size} to speed up {@code send}. The overloads that take a file read it as properties in UTF-8, falling back to
-     * ISO-8859-1. To use a Spring Boot or Quarkus configuration file, pass {@code ClientConfigFile.read(file, profiles).config(role)}.
+     * and config providers work. {@code enable.idempotence=false} is respected, because some Kafka services need it. A retry can then write
+     * a record twice. {@code auto.offset.reset}, {@code isolation.level}, {@code linger.ms} and {@code fetch.min.bytes} are replaced with
+     * Quorate's own values. The producer has one request in flight for each broker, so that retries keep the order. Raise
+     * {@code batch.size} to send records faster. The overloads that take a file read it as properties in UTF-8, falling back to ISO-8859-1.
+     * To use a Spring Boot or Quarkus configuration file, pass {@code ClientConfigFile.read(file, profiles).config(role)}.
      *
      * @param settings Kafka client settings, with {@code bootstrap.servers}
      * @return the connection, which the caller closes
-     * @throws IllegalArgumentException if there is no address, none of its host names resolves (the method does not wait for a name to
-     *     resolve), or Kafka's client refuses a setting
+     * @throws IllegalArgumentException if there is no address, if none of the host names resolves, or if Kafka's client refuses a setting.
+     *     This method does not wait for a host name to become resolvable
      */
     public static Quorate connect(Map<String, ?> settings) {
         return connector().connect(settings);
@@ -180,9 +180,10 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Reads the whole cluster once: brokers, topics, partitions, configs, log dirs, the metadata quorum, claims. Changes nothing.
+     * Reads the whole cluster once: brokers, topics, partitions, configs, log dirs, the metadata quorum and {@linkplain Claims claims}.
+     * Changes nothing.
      *
-     * @return the current state; anything that could not be read is reported as a gap, with the cause
+     * @return the current state; anything that could not be read is reported as a {@link io.quorate.cluster.Gap}, with the cause
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -195,9 +196,9 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Checks the health of the cluster. Changes nothing. An unreachable cluster is reported as a finding, not as an exception. After
-     * {@code connect}, the finding includes a {@link io.quorate.observe.ConnectionDiagnosis}. The diagnosis takes about 4 s longer if a
-     * port does not respond. To set your own thresholds, use {@link #health(HealthPolicy)}.
+     * Checks the health of the cluster. Changes nothing. An unreachable cluster is reported as a finding, not as an exception. If this
+     * instance was created by {@code connect}, the finding includes a {@link io.quorate.observe.ConnectionDiagnosis}. The diagnosis takes
+     * about 4 s longer if a port does not respond. To set your own thresholds, use {@link #health(HealthPolicy)}.
      *
      * @return the status, with every finding and its remedy
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -244,7 +245,8 @@ public final class Quorate implements AutoCloseable {
      * Backs up the cluster's metadata: topics, configs, committed offsets, ACLs and quotas, but no records. Changes nothing. Use
      * {@link #restore} to restore it.
      *
-     * @return the backup, to be written to a file; anything that could not be read is reported as a gap, with the cause
+     * @return the backup, to be written to a file; anything that could not be read is reported as a {@link io.quorate.cluster.Gap}, with
+     *     the cause
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -273,10 +275,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Returns the API for reconciling a full cluster policy: topics, ACLs, quotas and users. Name your own principal with {@link
-     * PolicyReconciler#as} before you let it remove ACLs.
-     *
-     * @return the reconciler: {@code plan} shows what it would do, {@code apply} does it
+     * {@return the API for reconciling a full cluster policy: topics, ACLs, quotas and users} Name your own principal with
+     * {@link PolicyReconciler#as} before you remove ACLs. {@code plan} shows the changes, and {@code apply} makes them.
      */
     public PolicyReconciler policy() {
         return PolicyReconciler.of(topics(), AccessReconciler.using(admin, callTimeout, time));
@@ -364,8 +364,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return an instance that shares this connection but takes claims with other settings, including the claims of its reassignments and
-     * other operations; closing either instance closes both}
+     * {@return an instance that shares this connection but uses other settings for its {@linkplain Claims claims}} The settings also apply
+     * to the claims that reassignments and other operations take. Closing either instance closes both.
      * @param settings for example {@code claims -> claims.heldBy("healer-1")}
      */
     @CheckReturnValue
@@ -374,8 +374,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return an instance that shares this connection and works under a claim that you hold; the claim does not block the operations of
-     * that instance, and they stop if the claim is lost}
+     * {@return an instance that shares this connection and works under a {@linkplain Claims claim} that you hold} The claim does not block
+     * the operations of the returned instance. Those operations stop if the claim is lost.
      * @param claim the claim
      */
     @CheckReturnValue
@@ -448,9 +448,9 @@ public final class Quorate implements AutoCloseable {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic, where that cannot be verified: without DESCRIBE on the cluster, or on a
-         * service that reports neither log dirs nor ACLs. If not set, operations that could harm a hidden topic are refused in those cases.
-         * Topics that are known to be hidden are reported either way.
+         * Acknowledges that the principal may describe every topic. Quorate cannot verify this permission if the principal lacks DESCRIBE
+         * on the cluster, or if the cluster reports neither log dirs nor ACLs. By default, Quorate then refuses operations that could harm
+         * a topic that the principal cannot see. Topics that are known to be hidden are reported regardless of this setting.
          *
          * @return this builder
          */

@@ -24,20 +24,22 @@ import org.apache.kafka.common.acl.AclBinding;
 /**
  * The planned ACL and quota changes, and the differences that will not be fixed, with the reasons.
  *
- * <p>The list of steps in the original plan also records the ACLs and consents that the plan relies on; see {@link #waiting}. A filtered or
- * copied list loses this information, so its steps are checked only against each other.
+ * <p>The list that {@link #steps()} returns also records the ACLs and {@linkplain AccessConsent consents} that the plan relies on. If you
+ * build a plan from a filtered or copied list, this information is lost. {@link #waiting} then checks the steps only against each other,
+ * and assumes that you have given every consent.
  *
- * <p>No step grants a permission that neither the existing ACLs nor the policy grant. This check takes wildcard principals and hosts,
- * prefixes and implied operations into account. It runs during planning, and again before each write:
+ * <p>A step may grant a permission only if the existing ACLs or the policy also grant that permission. This rule takes wildcard principals
+ * and hosts, prefixes and implied operations into account. The rule is checked during planning, and again before each write:
  *
  * <ul>
- *   <li>Creating an ALLOW waits for the declared DENY ACLs that restrict it. If a creation fails, nothing is removed.
- *   <li>Removing an ALLOW waits for the declared ALLOW ACLs that replace it.
- *   <li>Removing a DENY waits for the declared DENY ACLs that replace it, and for the removal of the undeclared ALLOW ACLs that it
- *       restricts. If such an ALLOW is on a resource that the policy does not own, the DENY stays. To keep the DENY, declare it. To have it
- *       removed, declare the access that it denies.
- *   <li>If {@code allow.everyone.if.no.acl.found} is set or unreadable, the last ACL of a resource is removed only after the declared ACLs
- *       of that resource exist, or if you give a consent for that resource.
+ *   <li>An ALLOW is created only after the declared DENY ACLs that restrict it exist. If a creation fails, nothing is removed.
+ *   <li>An ALLOW is removed only after the declared ALLOW ACLs that replace it exist.
+ *   <li>A DENY is removed only after the declared DENY ACLs that replace it exist. Any undeclared ALLOW that the DENY restricts must be
+ *       removed first. If such an ALLOW is on a resource that the policy does not {@linkplain io.quorate.topic.Ownership own}, the DENY
+ *       stays. In that case, declare the DENY if you want to keep it, or declare the denied access as allowed if you want the DENY removed.
+ *   <li>If {@code allow.everyone.if.no.acl.found} is set or unreadable, a resource without ACLs may be open to everyone. Its last existing
+ *       ACL is therefore removed only after its declared ACLs are created. If it has no declared ACLs, the removal needs a consent for the
+ *       resource.
  * </ul>
  *
  * @param clusterId the id of the cluster that the plan is for
@@ -75,13 +77,13 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     /**
-     * Finds the steps that are not yet safe to apply, because another step is pending or the cluster has changed since planning. These are
-     * ACL steps that would grant access beyond both the existing ACLs and the policy, and quota steps that would tighten a limit without
-     * consent.
+     * Finds the steps that are not yet safe to apply, because another step is pending or the cluster has changed since planning. An ACL
+     * step is unsafe if it would grant access that neither the existing ACLs nor the policy grant. A quota step is unsafe if it would
+     * tighten a limit without your consent.
      *
      * @param before the access state observed before the first step
      * @param done the steps that have succeeded since
-     * @return the reason by step; all other steps may be applied, in any order
+     * @return the reason for each unsafe step; all other steps may be applied, in any order
      */
     public Map<AccessStep, String> waiting(AccessState before, Collection<AccessStep> done) {
         List<AclBinding> acls = before.access().acls().orElse(List.of());

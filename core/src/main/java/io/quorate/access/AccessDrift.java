@@ -6,7 +6,8 @@ import io.quorate.topic.Risk;
 import java.util.List;
 
 /**
- * One difference between a cluster's ACLs, quotas or SCRAM users and the declared policy.
+ * One difference between a cluster's ACLs, quotas or SCRAM users and the declared policy. A resource, quota entity or user is
+ * <em>owned</em> if its name matches {@link AccessPolicy#owned()}.
  *
  * @param kind the kind of difference
  * @param subject the affected principal, quota entity or user
@@ -24,7 +25,7 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
     public enum Kind {
         /** A declared ALLOW ACL is missing. */
         MISSING_RIGHT(Risk.SAFE),
-        /** Like {@link #MISSING_RIGHT}, but it would be the first ACL on a resource that may be open to everyone while it has no ACLs. */
+        /** A declared ALLOW ACL is missing on a resource that has no ACLs. Creating the ACL may lock out all other principals. */
         FIRST_ACL(Risk.AVAILABILITY),
         /** A declared DENY ACL is missing. */
         MISSING_DENIAL(Risk.AVAILABILITY),
@@ -52,7 +53,10 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         NOT_READABLE(Risk.IMPOSSIBLE),
         /** A declared quota is not set, and some clients currently have a higher limit or none. */
         MISSING_LOWER_LIMIT(Risk.AVAILABILITY),
-        /** Like {@link #UNDECLARED_LIMIT}, but removing it tightens a quota. Also needs consent to {@link Risk#AVAILABILITY}. */
+        /**
+         * An owned entity has an undeclared quota, and removing it would give some clients a tighter quota. The removal needs
+         * {@linkplain AccessConsent consent} to both {@link Risk#UNKNOWN_OWNER} and {@link Risk#AVAILABILITY}.
+         */
         UNDECLARED_HIGHER_LIMIT(Risk.UNKNOWN_OWNER),
         /** Brokers would reject a declared quota. */
         INVALID_LIMIT(Risk.IMPOSSIBLE),
@@ -79,12 +83,12 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         return kind.risk;
     }
 
-    /** {@return every risk of fixing the difference, {@link #risk()} first; each needs its own consent} */
+    /** {@return every risk of fixing the difference, {@link #risk()} first; each needs its own {@link AccessConsent}} */
     public List<Risk> risks() {
         return kind == Kind.UNDECLARED_HIGHER_LIMIT ? List.of(kind.risk, Risk.AVAILABILITY) : List.of(kind.risk);
     }
 
-    /** {@return whether action is required; otherwise it is informational} */
+    /** {@return whether action is required; if not, the difference is only informational} */
     public boolean isViolation() {
         return kind.risk != Risk.NONE;
     }

@@ -67,7 +67,7 @@ public final class AccessPolicy {
         return users;
     }
 
-    /** {@return the owned names, which no other declaration may use} */
+    /** {@return the resource and user names that this policy manages exclusively; no other policy may use them} */
     public Ownership owned() {
         return owned;
     }
@@ -81,8 +81,8 @@ public final class AccessPolicy {
     }
 
     /**
-     * Compares the policy with an observed state. Makes no calls to the cluster. An ACL whose host is a CIDR range
-     * counts as unsupported; see {@link #validate(AccessState, Observed)}.
+     * Compares the policy with an observed state. Makes no calls to the cluster. An ACL whose host is a CIDR range is reported as
+     * unsupported; see {@link #validate(AccessState, Observed)}.
      *
      * @param state the observed ACLs, quotas and users
      * @return all differences, including anything that could not be read
@@ -92,8 +92,8 @@ public final class AccessPolicy {
     }
 
     /**
-     * Like {@link #validate(AccessState)}, for a cluster whose features were read: from {@code metadata.version}
-     * 4.4-IV1 on, the host of an ACL may be a CIDR range.
+     * Like {@link #validate(AccessState)}, but also takes the cluster's features into account. The host of an ACL may be a CIDR range if
+     * {@code metadata.version} is 4.4-IV1 or later.
      *
      * @param state the observed ACLs, quotas and users
      * @param features the finalized features of the same cluster
@@ -181,7 +181,8 @@ public final class AccessPolicy {
         }
 
         /**
-         * Sets the owned names. Undeclared ACLs and quotas are removed only for these. Default: none.
+         * Sets the resource and user names that this policy manages exclusively. Undeclared ACLs and quotas can be removed only if they
+         * apply to one of these names. By default, the policy owns no names.
          *
          * @param names the names
          * @return this builder

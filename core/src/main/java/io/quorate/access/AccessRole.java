@@ -25,7 +25,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * {@code ALTER} and {@code DELETE} imply {@code DESCRIBE}, and {@code ALTER_CONFIGS} implies {@code DESCRIBE_CONFIGS}.
  *
  * <p>The operations are those that brokers require since Kafka 2.8. Older brokers also require {@code IDEMPOTENT_WRITE} on the cluster for
- * producers, which must be granted separately.
+ * producers. Grant that operation separately.
  *
  * <p>Later releases may add roles. They never add ACLs to an existing role.
  */
@@ -127,8 +127,8 @@ public enum AccessRole {
         }
     },
     /**
-     * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no narrower ACLs, so this also allows
-     * changing ACLs and any topic config. Accepts only the name {@code *}.
+     * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no narrower ACLs, so this role also
+     * allows changing ACLs and any topic config. Accepts only the name {@code *}.
      */
     REASSIGN("reassign") {
         @Override

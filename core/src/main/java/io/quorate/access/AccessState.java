@@ -34,8 +34,9 @@ public record AccessState(String clusterId, AccessBackup access, WithoutAcls wit
         /** Only super users may use resources that have no ACL. This is Kafka's default. */
         DENIED,
         /**
-         * Resources that have no ACL may be open to everyone: the property is set (brokers do not expose its value), or could not be read.
-         * If they are open, the first ACL on a resource revokes access for all other principals.
+         * Resources that have no ACL may be open to everyone. Quorate assumes so if the property is set at all, because brokers do not
+         * expose its value, or if broker configs could not be read. If such resources are open, the first ACL on a resource revokes access
+         * for all other principals.
          */
         PERHAPS_ALLOWED
     }

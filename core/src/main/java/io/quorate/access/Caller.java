@@ -4,8 +4,8 @@ package io.quorate.access;
 import java.util.Optional;
 
 /**
- * The principal that applies the changes. Quorate needs to know it to avoid changes that would lock it out of the cluster. Kafka does not
- * tell a client its own principal, so you have to name it.
+ * The principal that applies the changes. Quorate avoids changes that would lock this principal out of the cluster. Kafka does not tell a
+ * client its own principal, so you have to name it.
  *
  * @param principal for example {@code User:deployer}; empty if it is not known
  * @param isSuperUser whether it is one of the brokers' {@code super.users}, which bypass ACLs
@@ -17,10 +17,10 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
     }
 
     /**
-     * Returns a caller that is subject to ACLs. A name without a type, or a likely typo of a principal in the cluster's ACLs, counts as
-     * {@link #unknown()}.
+     * Returns a caller that is subject to ACLs. The caller is treated as {@link #unknown()} if its name lacks a principal type such as
+     * {@code User:}, or if the name looks like a misspelling of a principal in the cluster's ACLs.
      *
-     * <p>Any other principal is assumed to be a super user if no ACL allows it to alter the cluster.
+     * <p>If the name has neither problem and no ACL allows the principal to alter the cluster, the caller is assumed to be a super user.
      *
      * @param principal for example {@code User:deployer}
      * @return the caller

@@ -18,11 +18,11 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * Turns the ACLs, quotas and users of a cluster into a declaration. ACLs that form a role are declared as that role, and the other ACLs are
- * declared individually. Applying the result to the same cluster changes nothing. {@code ClusterBackup.access()} provides the input, from a
- * cluster or from a file.
+ * Turns the ACLs, quotas and users of a cluster into an {@link AccessPolicy}. ACLs that form an {@link AccessRole} are declared as that
+ * role, and the other ACLs are declared individually. Applying the result to the same cluster changes nothing.
+ * {@code ClusterBackup.access()} provides the input, from a cluster or from a file.
  *
- * @param policy the observed ACLs, quotas and users, as a policy that owns no names
+ * @param policy the observed ACLs, quotas and users, as a policy whose {@link AccessPolicy#owned()} is empty
  * @param leftOut a message for each item that cannot be declared or could not be read
  */
 public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {

@@ -18,12 +18,12 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * Internal, public only for another package of Quorate: whether changing {@code min.insync.replicas} now would clear eligible leader
  * replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR whenever that config is written. A partition that is waiting for
- * an eligible replica to return then stays offline until an unclean election, which loses records. Quorate checks this before every such
- * write.
+ * an eligible replica to return then stays offline until an unclean election, which loses records. Quorate checks for this risk before
+ * every such write.
  *
  * <p>The rules come from {@code ConfigurationControlManager.createClearElrRecordsAsNeeded} in Kafka 4.3.1. Writing the config on a topic
  * clears the ELR of that topic, unless the same value is already set on the topic. Writing it on a broker or as the cluster-wide default
- * clears the ELR of every topic. That happens even if the value does not change, and even for topics that override the value. Where
+ * clears the ELR of every topic. That happens even if the value does not change, and even for topics that override the value. If
  * {@code eligible.leader.replicas.version} is lowered to 0, the next change of a partition clears its ELR. A partition with its full ISR
  * has no ELR, so it has none to lose.
  *
@@ -49,7 +49,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
      * Computes the impact of setting or removing {@code min.insync.replicas} on topics.
      *
      * @param state the observed cluster state; sections needed: topics, features
-     * @param topics their names; a topic that was not observed is reported as a gap
+     * @param topics their names; a topic that was not observed is reported as a {@link Gap}
      * @return the impact
      */
     public static ElrImpact ofTopics(ClusterState state, Set<String> topics) {
@@ -92,8 +92,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
      *     broker config or the cluster-wide default, it must include all topics
      * @param resource the config resource
      * @param keys the config keys to be written
-     * @return the reason and what to do, as a phrase; empty if there is none, as with every config but {@code
-     *     min.insync.replicas}
+     * @return the reason and what to do, as a phrase; empty if the write is safe or does not include {@code min.insync.replicas}
      */
     public static Optional<String> objection(ClusterState state, ConfigResource resource, Set<String> keys) {
         ElrImpact impact = of(state, resource, keys);
@@ -139,9 +138,8 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     }
 
     /**
-     * Returns whether the write would clear no eligible leader replicas.
-     *
-     * @return {@code true} if every partition concerned was seen with a leader and its full ISR, or ELR is not enabled
+     * {@return whether the write would clear no eligible leader replicas} The write is harmless if ELR is not enabled, or if every affected
+     * partition was observed with a leader and a full ISR.
      */
     public boolean isHarmless() {
         return partitions.isEmpty() && gaps.isEmpty();

@@ -77,9 +77,8 @@ public record FailureImpact(
     }
 
     /**
-     * Returns whether every partition would stay available to consumers and {@code acks=all} producers, and the quorum would survive.
-     *
-     * @return {@code true} if no availability is lost and there are no gaps
+     * {@return whether every partition would stay available to consumers and {@code acks=all} producers, and the quorum would survive} The
+     * result is {@code false} if {@link #gaps()} is not empty.
      */
     public boolean isHarmless() {
         return offline.isEmpty() && underMinIsr.isEmpty() && quorum.isKept() && gaps.isEmpty();

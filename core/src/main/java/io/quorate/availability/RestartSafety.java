@@ -16,11 +16,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whether nodes can be stopped now. Operators, restart tools and every step of a rolling upgrade use this same check. A stop is
- * safe if every partition keeps a leader and its {@code min.insync.replicas}, more than a bare majority of controllers stays caught up, no
- * other node is down, no other tool holds a {@link io.quorate.cluster.Claim} on a node, and all of this was actually observed. If a set of
- * running nodes is safe to stop, so is every subset. If the broker configs show that the cluster uses ZooKeeper, no quorum is required;
- * ZooKeeper itself is not checked.
+ * Decides whether nodes can be stopped now. Operators, restart tools and every step of a rolling upgrade use this same check. For a stop to
+ * be safe, every partition must keep a leader and its {@code min.insync.replicas}, and more than a bare majority of controllers must stay
+ * caught up. With three voters, a majority is enough. No other node may be down, and no other tool may have locked a node with a
+ * {@link io.quorate.cluster.Claim}. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is safe
+ * to stop, so is every subset. If the broker configs show that the cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is not
+ * checked.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
@@ -36,11 +37,12 @@ import java.util.TreeSet;
  *       back is the only sign that the change is bad. With {@code min.insync.replicas=1}, a check of the ISRs alone would let the restart
  *       take down further nodes. Pass a broker that is down on purpose as {@code alreadyDown}, and unregister one that is permanently lost.
  *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Five voters are meant to tolerate
- *       two failures, and the restart would leave no margin. The lagging voter either catches up within seconds or needs attention. With
- *       three voters, a majority is enough. {@link AvailabilityPolicy.QuorumRule#MAJORITY} allows the stop.
- *   <li><b>A topic disappears during the observation</b>: missing configs matter only if the topic has a replica on the nodes. If the topic
- *       was listed but could not be described, the stop is unsafe: a topic that was just deleted is indistinguishable from one that was
- *       just created, and a new topic may have its only replica on the nodes. Observe the cluster again.
+ *       two failures, and the restart would leave no margin. The lagging voter either catches up within seconds or needs attention.
+ *       {@link AvailabilityPolicy.QuorumRule#MAJORITY} accepts a bare majority in any quorum.
+ *   <li><b>A topic disappears during the observation</b>: the topic's missing configs make the stop unsafe only if the topic has a replica
+ *       on the nodes. If the topic was listed but could not be described, the stop is unsafe. A topic that was just deleted is
+ *       indistinguishable from one that was just created, and a new topic may have its only replica on the nodes. Observe the cluster
+ *       again.
  *   <li><b>The node is already down</b>: the stop is safe if the other nodes are healthy, because the node is in no ISR.
  * </ul>
  */

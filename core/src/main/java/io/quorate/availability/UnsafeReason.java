@@ -82,7 +82,8 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * A partition has, or would keep, fewer in-sync replicas than the policy requires above {@code min.insync.replicas}.
+     * A partition has, or would keep, fewer in-sync replicas than the policy requires. A policy can require more than
+     * {@code min.insync.replicas}.
      *
      * @param partition the partition
      * @param isr its current ISR
@@ -206,7 +207,7 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * Another tool has claimed nodes or the cluster, so it may stop a node or move replicas at any moment.
+     * Another tool has locked nodes or the cluster with a {@link Claim}. That tool may stop a node or move replicas at any moment.
      *
      * @param claim its claim
      */

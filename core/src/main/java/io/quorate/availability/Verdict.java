@@ -13,10 +13,8 @@ public sealed interface Verdict {
     List<UnsafeReason> reasons();
 
     /**
-     * Returns the verdict as human-readable text.
-     *
-     * @return one line if the stop is safe; otherwise a line for each reason with its remedy. If there are many reasons, there is one line
-     *     for each kind of reason
+     * {@return the verdict as human-readable text} A safe verdict has one line. An unsafe verdict has a line for each reason, with its
+     * remedy. If there are many reasons, there is one line for each kind of reason.
      */
     String describe();
 

@@ -26,12 +26,13 @@ import java.util.stream.Stream;
  * ClusterBackup saved = ClusterBackup.readFrom(Path.of("cluster.json"));
  * }</pre>
  *
- * <p>Each section records whether it is complete, partial, unavailable or denied, and why; an unreadable section is
- * never saved as empty. {@link #NOT_CONTAINED} lists what is omitted on purpose, including records and the metadata
- * log: recovering a lost quorum requires the disks of its controllers.
+ * <p>Each section records whether it is complete, partial, unavailable or denied, and why. An unreadable section is never saved as empty.
+ * {@link #NOT_CONTAINED} lists what is omitted on purpose, including records and the metadata log. Recovering a lost quorum requires the
+ * disks of its controllers.
  *
- * <p>A partition that is being reassigned is saved with the target replicas of the reassignment. The backup is not complete if a topic has
- * replicas out of sync and reassignments could not be listed, because the topic's replica lists may then hold both old and new replicas.
+ * <p>A partition that is being reassigned is saved with the target replicas of the reassignment. If reassignments could not be listed, a
+ * topic with out-of-sync replicas makes the backup incomplete. Such a topic may be in a reassignment, so its replica lists may contain both
+ * old and new replicas.
  *
  * @param clusterId the cluster's id
  * @param observedAt when the cluster was read
@@ -52,8 +53,8 @@ public record ClusterBackup(
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
     /**
-     * The kinds of data that a backup omits. Each backup file repeats this list. A file that does contain share and Streams groups does not
-     * list them as omitted.
+     * The kinds of data that a backup omits. Each backup file repeats this list. If a backup does contain share groups and Streams groups,
+     * the list in its file leaves those group types out.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",
@@ -78,8 +79,8 @@ public record ClusterBackup(
      * Creates a backup of topics, topic configs and groups, without calling the cluster. The other sections are {@link Gap.Kind#NOT_ASKED};
      * {@link io.quorate.backup.observe.ClusterExport} reads all sections.
      *
-     * @param state the cluster; sections needed: features, topics, topic configs; where reassignments were read,
-     *     partitions have their target replicas
+     * @param state the cluster state, which must include features, topics and topic configs. If it also includes reassignments, a partition
+     *     that is being reassigned is saved with its target replicas
      * @param groups its consumer groups, as {@link io.quorate.group.ConsumerGroups#observe()} returns them
      * @return the backup; a section that was not observed is unavailable
      */
@@ -120,10 +121,9 @@ public record ClusterBackup(
     }
 
     /**
-     * Returns whether nothing is missing. Features that the cluster lacks, such as ACLs without an authorizer, do not count as missing.
-     * Data that an old kafka-clients version cannot request counts as missing, and so does any topic data that could not be read.
-     *
-     * @return {@code true} if every section, and the offsets of every group, are complete
+     * {@return whether every section, and the offsets of every group, are complete} A feature that the cluster lacks, such as ACLs without
+     * an authorizer, does not make the backup incomplete. The backup is incomplete if any topic data could not be read, or if the
+     * kafka-clients version is too old to request some data.
      */
     public boolean isComplete() {
         // An unsupported feature has nothing to save, but every cluster has topics.

@@ -45,7 +45,7 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
      * @param type classic or consumer
      * @param state its state when it was read
      * @param offsets the committed offsets
-     * @deprecated use the constructor with a {@link GroupPhase}, which every kafka-clients can load
+     * @deprecated use the constructor with a {@link GroupPhase}, which works with every kafka-clients version
      */
     @Deprecated
     public GroupBackup(GroupType type, GroupState state, Observed<Map<TopicPartition, OffsetBackup>> offsets) {
@@ -58,9 +58,8 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
     }
 
     /**
-     * Returns the state as Kafka's {@code GroupState}.
+     * {@return the group state as Kafka's {@code GroupState}}
      *
-     * @return the state
      * @deprecated use {@link #phase()}: kafka-clients before 4.0 has no such type, so this method fails with those versions
      */
     @Deprecated

@@ -8,7 +8,10 @@ import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;
 
-/** A claim could not be acquired, or was lost. The operation that needed it did not start, or stopped before its next write. */
+/**
+ * A {@linkplain Claims claim}, which is an expiring lock, could not be acquired or was lost. The operation that needed the claim did not
+ * start, or stopped before its next write.
+ */
 public final class ClaimException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

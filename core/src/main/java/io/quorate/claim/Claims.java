@@ -38,15 +38,17 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages claims: expiring locks that prevent conflicting operations by different tools. After {@link #enable()}, Quorate's runs
- * (reassignments, durability changes, {@code unregister}, restarts and upgrades) claim the nodes that they work on. These runs and
- * {@code RestartSafety} respect the claims of other holders. Your code can take claims too.
+ * Manages claims: expiring locks that prevent conflicting operations by different tools. A <em>run</em> is a reassignment, durability
+ * change, broker unregistration, restart or upgrade that Quorate performs. After {@link #enable()}, each run claims the nodes that it works
+ * on. These runs and {@code RestartSafety} respect the claims of other holders. Your code can take claims too.
  *
  * <p>Claims are records in the topic {@value Claim#TOPIC}. A holder renews its claim six times per expiry period, and at least every 5 s.
- * Expiry is judged by the clock of the topic's leader when a claim is taken, and by the local clock when claims are only read.
+ * When you take a claim, the clock of the topic's leader determines whether other claims have expired. When you only read claims, the local
+ * clock is used.
  *
- * <p>Needs {@code Quorate.connect}, {@code READ} on the topic, and {@code WRITE} to take or break a claim. Immutable and thread-safe: each
- * method that changes a setting returns a copy. Use {@code Quorate.withClaims} to make runs use that copy.
+ * <p>Claims need a connection from {@code Quorate.connect} and {@code READ} on the topic. Taking or revoking a claim also needs
+ * {@code WRITE}. Immutable and thread-safe: each method that changes a setting returns a copy. Use {@code Quorate.withClaims} to make runs
+ * use that copy.
  */
 public final class Claims implements AutoCloseable {
     private static final String SUBJECT = "claims";
@@ -111,10 +113,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Returns a copy with which runs and {@code RestartSafety} proceed while claims cannot be read or written. Use it to repair an outage.
-     * Claims that can be read are still respected. Make sure that no other tool is operating on the cluster.
-     *
-     * @return the copy
+     * {@return a copy that lets runs and {@code RestartSafety} proceed even if claims cannot be read or written} Use the copy to repair an
+     * outage. Claims that can be read are still respected. Make sure that no other tool is operating on the cluster.
      */
     public Claims ignoringUnreadable() {
         return new Claims(calls, log, holder, expiry, parents, true);
@@ -125,8 +125,8 @@ public final class Claims implements AutoCloseable {
      * not notice that claims are now enabled. To opt out, stop all holders and delete the topic. Needs {@code CREATE} and
      * {@code DESCRIBE_CONFIGS} on the topic.
      *
-     * <p>A topic created by an earlier release gets the settings that it lacks, such as {@code unclean.leader.election.enable=false}.
-     * Without {@code ALTER_CONFIGS}, a warning is logged instead.
+     * <p>If an earlier Quorate release created the topic, this method adds any missing configs, such as
+     * {@code unclean.leader.election.enable=false}. If the principal lacks {@code ALTER_CONFIGS}, a warning is logged instead.
      *
      * @throws ClaimException if the topic could not be created, or exists and is not compacted
      */
@@ -156,8 +156,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return the live claims, oldest first, except the claims that this instance works {@link #under}} The list is empty if claims are
-     * disabled. The result has a gap if it is unknown whether claims are enabled.
+     * {@return the live claims, oldest first, except the claims that were passed to {@link #under}} The list is empty if claims are
+     * disabled. The result is unavailable if Quorate cannot determine whether claims are enabled.
      */
     public Observed<List<Claim>> observe() {
         try {
@@ -236,7 +236,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Internal, public only for Quorate's runs: checks the claims that were passed to {@link #under}, while a run holds none of its own.
+     * Internal, public only for Quorate's runs: checks that the claims that were passed to {@link #under} are still held. A run calls this
+     * method while it has no claim of its own.
      *
      * @throws ClaimException if one of those claims is lost
      */

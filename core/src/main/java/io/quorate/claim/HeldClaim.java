@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim that this process holds. A daemon thread renews it until it is closed. A lost claim is never regained: close it, and take a new
- * one.
+ * A {@linkplain Claims claim}, or expiring lock, that this process holds. A daemon thread renews the claim until you close it. A lost claim
+ * is never regained: close it, and take a new one.
  *
  * <p>Checking the claim and then writing to the cluster is not atomic. If the process is paused after the check and loses the claim, it
  * still sends that one write request. Thread-safe.
@@ -28,7 +28,7 @@ public final class HeldClaim implements AutoCloseable {
         this.announced = announced;
     }
 
-    /** {@return a no-op claim that is always held and never stored; used by runs when claims are not enabled, and in unit tests} */
+    /** {@return a no-op claim that is always held and never stored, for unit tests and for clusters without claims enabled} */
     public static HeldClaim none() {
         return NONE;
     }
@@ -38,12 +38,15 @@ public final class HeldClaim implements AutoCloseable {
         return lease == null ? "" : lease.id();
     }
 
-    /** {@return a fencing token that increases with each claim in the topic, so that your own store can reject a former holder} */
+    /**
+     * {@return a fencing token that increases with each claim in the claims topic} Your own data store can compare tokens to reject writes
+     * from a former holder.
+     */
     public long token() {
         return lease == null ? -1 : lease.token();
     }
 
-    /** {@return whether this claim and all claims that it was taken {@linkplain Claims#under under} are still held; sends no request} */
+    /** {@return whether this claim and all its {@linkplain Claims#under parent claims} are still held; sends no request} */
     public boolean isHeld() {
         return loss().isEmpty();
     }

@@ -16,7 +16,8 @@ import org.springframework.context.annotation.Lazy;
 /**
  * Checks topics at startup in an application that uses spring-kafka. {@code quorate.enabled=false} turns all of Quorate off.
  *
- * <p>Classes that may be absent are referenced by name, because Spring 7 needs every class that an annotation has as a class literal.
+ * <p>The annotations of this class refer to optional classes by name, because Spring 7 requires every class literal in an annotation to be
+ * on the classpath.
  */
 @AutoConfiguration(
         afterName = {

@@ -35,7 +35,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 
 /**
- * Individual changes to ACLs and SCRAM passwords. To keep access as declared, use {@link AccessReconciler}.
+ * Individual changes to ACLs and SCRAM passwords. To reconcile a cluster with a declared policy, use {@link AccessReconciler}.
  *
  * <pre>{@code
  * AccessOperations access = quorate.access().as(Caller.of("User:admin"));
@@ -44,13 +44,14 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  * access.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>Reading needs {@code DESCRIBE} on the cluster, and changes need {@code ALTER}. Without {@code DESCRIBE_CONFIGS} on the cluster, more
- * changes need consent. Passwords need Kafka 2.7, or 3.5 in KRaft mode. Every method that calls the cluster throws
- * {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted, and those that plan or apply ACLs throw
+ * <p>Reading needs {@code DESCRIBE} on the cluster, and changes need {@code ALTER}. A risky change needs your consent, which you pass as an
+ * {@link AccessConsent} or a {@link Risk}. Without {@code DESCRIBE_CONFIGS} on the cluster, Quorate cannot read the broker configs that
+ * rule out some risks, so more changes need consent. Passwords need Kafka 2.7, or 3.5 in KRaft mode. Every method that calls the cluster
+ * throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. Methods that plan or apply ACLs throw
  * {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
  *
  * <p>If an existing DENY entirely overrides a new ALLOW, the ALLOW is still created, but the result is a failure. A password that ends with
- * a line break is refused; any other password is stored even if no listener has its mechanism enabled. Passwords appear in no result or
+ * a line break is refused. Any other password is stored, even if no listener has its mechanism enabled. Passwords appear in no result or
  * log.
  */
 public final class AccessOperations {
@@ -134,8 +135,9 @@ public final class AccessOperations {
     }
 
     /**
-     * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. If a
-     * principal has none of the ACLs given for a resource, applying the plan reports a failure, because a name may be misspelled.
+     * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. For
+     * each principal and resource, at least one of the given ACLs must exist. Otherwise, applying the plan reports a failure, because a
+     * name may be misspelled.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept
@@ -209,8 +211,9 @@ public final class AccessOperations {
     }
 
     /**
-     * Creates or replaces a password. A new one gets 4,096 iterations, Kafka's default; a replaced one keeps its iteration count. Replacing
-     * the named caller's password, or one that brokers {@linkplain #brokersLogInAs may log in with}, needs consent.
+     * Creates or replaces a password. A new password gets 4,096 iterations, which is Kafka's default. A replaced password keeps its
+     * iteration count. Your consent is required to replace the password of the {@linkplain #as caller}, or a password that brokers
+     * {@linkplain #brokersLogInAs may log in with}.
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism; each has its own password
@@ -239,8 +242,8 @@ public final class AccessOperations {
     }
 
     /**
-     * Deletes a SCRAM credential. Open connections and ACLs are unaffected. The deletion is refused for the caller's own credential, for
-     * that of a {@linkplain #brokersLogInAs broker}, and for any credential if the caller has not been {@linkplain #as named}.
+     * Deletes a SCRAM credential. Open connections and ACLs are unaffected. The deletion is refused if the credential belongs to the caller
+     * or to a {@linkplain #brokersLogInAs broker}. Every deletion is refused until you name the caller with {@link #as}.
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism

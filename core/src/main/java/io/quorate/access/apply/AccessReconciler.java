@@ -49,25 +49,27 @@ import org.slf4j.LoggerFactory;
  * access.applyPlan(changes).requireSuccess();
  * }</pre>
  *
- * <p>Undeclared ACLs and quotas are kept, unless the policy owns them and you consent. Permissions are granted before others are revoked. A
- * step is refused if the state that it was planned from has changed, or if it would lock the caller out of the cluster.
+ * <p>Undeclared ACLs and quotas are kept, unless the policy {@linkplain AccessPolicy#owned() owns} them and you pass an
+ * {@link AccessConsent} for their removal. Permissions are granted before others are revoked. A step is refused if the state that it was
+ * planned from has changed, or if it would lock the caller out of the cluster.
  *
  * <p>Reading needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster; changes need {@code ALTER} and {@code ALTER_CONFIGS}.
  * Kafka 2.7 is needed for users (KIP-554), 2.6 for quotas (KIP-546). Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>A declared ACL is created even if an undeclared wildcard covers it, and implied operations do not count as drift. A resource without
- * ACLs may be open to everyone, so its first ACL can lock other principals out. If the cluster has changed since planning so that a planned
- * ACL would be the first on such a resource, the step is refused as stale, unless you consented to {@code AVAILABILITY} for the ACL's
- * principal.
+ * <p>A declared ACL is created even if an undeclared wildcard covers it, and implied operations are not reported as differences. A resource
+ * without ACLs may be open to everyone, so its first ACL can lock other principals out. A planned ACL can become the first ACL on such a
+ * resource if other ACLs are deleted after planning. The step is then refused as stale, unless you consented to {@code AVAILABILITY} for
+ * the ACL's principal.
  *
- * <p>Brokers store an ACL with a CIDR host but never match it before {@code metadata.version} 4.4-IV1. If the version is lower or
- * unreadable, the ACL is not created, and steps that rely on it are not applied. A range is assumed to overlap every other host. Steps that
- * you assemble yourself, and restores, are not checked for ranges.
+ * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the version is lower
+ * or unreadable, the ACL is not created, and steps that rely on it are not applied. When ACLs are compared, a CIDR range is assumed to
+ * overlap every other host. The version is not checked for steps that you assemble yourself, or when you restore a backup.
  *
  * <p>For each quota key, a client gets the value of the first of these entities that sets the key: user and client id; user and default
  * client id; user; default user and client id; default user and default client id; default user; client id; default client id. An IP
  * address without a quota gets the default IP quota. A step tightens a quota if some client then gets a lower value, or shares its quota
- * with more clients. Removing a quota can also have that effect. A custom {@code client.quota.callback.class} is not considered.
+ * with more clients. Removing a quota can also tighten a client's effective quota. A custom {@code client.quota.callback.class} is not
+ * considered.
  */
 public final class AccessReconciler {
     private static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
@@ -88,8 +90,8 @@ public final class AccessReconciler {
     }
 
     /**
-     * Returns a reconciler with a call timeout of 10 s. The caller is unknown, so no principal may be locked out of the cluster; see
-     * {@link #as}.
+     * Returns a reconciler with a call timeout of 10 s. The caller is unknown, so the reconciler refuses changes that would lock any
+     * principal out of the cluster; see {@link #as}.
      *
      * @param admin a client of the cluster; the caller closes it
      * @return the reconciler
@@ -114,7 +116,7 @@ public final class AccessReconciler {
     /**
      * Reads the cluster's ACLs, quotas and users. Changes nothing.
      *
-     * @return the observed state; anything that could not be read is reported as a gap, with the cause
+     * @return the observed state; anything that could not be read is reported as a {@link Gap}, with the cause
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -210,7 +212,7 @@ public final class AccessReconciler {
      * @throws ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if they were planned for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
-     * @deprecated ignores what the plan left out; use {@link #applyPlan}
+     * @deprecated the result omits the violations that the plan does not fix; use {@link #applyPlan}
      */
     @Deprecated
     public List<AccessStepResult> apply(AccessChanges changes) {

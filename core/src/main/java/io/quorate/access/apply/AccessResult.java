@@ -45,11 +45,7 @@ public record AccessResult(
         return after.isAsDeclared();
     }
 
-    /**
-     * Reports the outcome for each difference. Includes differences that appeared during the run.
-     *
-     * @return an entry for each difference, for a {@link PlanReport}
-     */
+    /** {@return a {@link PlanReport} entry with the outcome of each difference, including differences that appeared during the run} */
     public List<PlanReport.Entry> explain() {
         Map<AccessStep, Decision> outcomes = new HashMap<>();
         results.forEach(result -> outcomes.put(

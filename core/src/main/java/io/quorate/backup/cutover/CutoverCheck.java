@@ -152,8 +152,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Declares the topics with transactional writes, for which offset differences are not record counts. By default, a topic is
-         * recognised as transactional only if its log ends with a transaction marker.
+         * Declares the topics with transactional writes. Their records cannot be counted from offsets, because transaction markers also use
+         * offsets. By default, a topic is recognised as transactional only if its log ends with a transaction marker.
          *
          * @param names the topic names on the source
          * @return this builder

@@ -44,18 +44,18 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>A restore creates missing resources and sets missing values. It deletes nothing, and is idempotent. A group that has advanced since
- * the backup keeps its offsets, and offsets that do not apply to the target are reported as warnings. On a target with topics, a config
- * change that is risky or lowers a limit needs {@link RestoreOptions.Builder#consent}. Before the first write, the brokers check each
- * creation, config and quota ({@code validateOnly}); if they refuse one, nothing is written. Records are not in a backup, nor are passwords
- * of SCRAM users.
+ * the backup keeps its offsets, and offsets that do not apply to the target are reported as warnings. If the target cluster already has
+ * topics, a config change that is risky or lowers a limit needs {@link RestoreOptions.Builder#consent}. Before the first write, the brokers
+ * check each creation, config and quota with {@code validateOnly}. If they refuse any change, nothing is written. Records are not in a
+ * backup, nor are passwords of SCRAM users.
  *
  * <p>Requires Kafka 2.3 to alter configs (KIP-339), 2.6 for quotas (KIP-546), and 2.8 to restore exact offsets, which
  * relies on topic ids (KIP-516). Thread-safe. The caller owns {@code Admin} and closes it.
  *
- * <p>A topic whose replica lists or configs the service did not report is not created. If some topics are hidden from the principal, the
- * other topics are still restored, but broker config changes that could harm a hidden topic are refused. A plan names partitions in which a
- * group had no committed offset. A share group resumes at its start offset, so records that it had acknowledged beyond that offset may be
- * delivered again.
+ * <p>A topic is not created if the source cluster did not report its replica lists or configs. If some topics are hidden from the
+ * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused. A plan lists the
+ * partitions in which a group had no committed offset. A share group resumes at its start offset, so records that it had acknowledged
+ * beyond that offset may be delivered again.
  */
 public final class ClusterRestore {
     private final AdminCalls calls;
@@ -254,8 +254,8 @@ public final class ClusterRestore {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
-         * are known to be hidden. If not set, broker configs that affect all topics are refused on such a cluster.
+         * Acknowledges that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and by default
+         * it then refuses broker configs that affect all topics. This setting has no effect if topics are known to be hidden.
          *
          * @return this builder
          */

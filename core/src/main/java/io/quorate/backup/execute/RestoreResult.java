@@ -30,9 +30,8 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     }
 
     /**
-     * Returns whether all planned writes were completed. Steps that the plan itself refused are in {@link RestorePlan#steps()}.
-     *
-     * @return {@code true} if every step was applied, or was already in effect
+     * {@return whether every planned write was applied or was already in effect} Steps that were refused during planning do not affect this
+     * result. They are listed in {@link RestorePlan#steps()}.
      */
     public boolean isComplete() {
         return outdated.isEmpty() && steps.stream().allMatch(StepResult::isSuccess);
@@ -75,10 +74,8 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     }
 
     /**
-     * Returns the result as a JSON object with {@code success}, {@code text}, {@code plan}, {@code steps} and {@code outdated}. See
+     * {@return the result as a JSON object with {@code success}, {@code text}, {@code plan}, {@code steps} and {@code outdated}} See
      * {@code docs/json.md}.
-     *
-     * @return the JSON
      */
     @Override
     public String toJson() {

@@ -39,8 +39,8 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
- * listings, so the export probes a nonexistent name to detect whether any may be hidden. For a complete backup, a principal needs
- * {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
+ * listings, so the export probes a nonexistent name to detect whether topics or groups may be hidden. For a complete backup, a principal
+ * needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
  *
  * <p>Each call has its own timeout. Topics, groups and configs are requested in batches of at most 200, and partitions in batches of at
  * most 1000. Thread-safe. The caller owns {@code Admin} and closes it.
@@ -82,10 +82,11 @@ public final class ClusterExport {
     }
 
     /**
-     * Reads the cluster once. Blocks for at most a few call timeouts, plus the limit set by {@link Builder#recordTimes}. A replica list
-     * that may still hold the old replicas of a reassignment is polled for up to 5 s.
+     * Reads the cluster once. Blocks for at most a few call timeouts, plus the limit set by {@link Builder#recordTimes}. If a reassignment
+     * may have just ended, this method waits up to 5 s for the old replicas to disappear from the topic's metadata.
      *
-     * @return the backup; what could not be read is a gap in its section, unless its topic was deleted meanwhile
+     * @return the backup. Data that could not be read is listed in {@link ClusterBackup#gaps()}, unless the data belongs to a topic that
+     *     was deleted during the export
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -218,8 +219,8 @@ public final class ClusterExport {
         }
 
         /**
-         * Sets the time limit for looking up the record timestamps at committed offsets. Timestamps that are not found in time are reported
-         * as gaps. Default: 1 minute.
+         * Sets the time limit for looking up the record timestamps at committed offsets. Timestamps that are not found in time are listed
+         * in {@link ClusterBackup#gaps()}. Default: 1 minute.
          *
          * @param patience the time limit; zero omits timestamps and log ranges
          * @return this builder
@@ -245,8 +246,8 @@ public final class ClusterExport {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
-         * are known to be hidden. If not set, the backup of such a cluster is incomplete.
+         * Acknowledges that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and by default
+         * it then marks the backup as incomplete. This setting has no effect if topics are known to be hidden.
          *
          * @return this builder
          */

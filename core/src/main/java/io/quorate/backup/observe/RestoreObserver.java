@@ -60,7 +60,7 @@ public final class RestoreObserver {
         return new RestoreObserver(new AdminCalls(admin, callTimeout), time, false);
     }
 
-    /** {@return an observer that assumes that the topic list is complete where that cannot be checked} */
+    /** {@return an observer that assumes that the topic list is complete if its completeness cannot be verified} */
     public RestoreObserver assumeAllTopicsVisible() {
         return new RestoreObserver(calls, time, true);
     }

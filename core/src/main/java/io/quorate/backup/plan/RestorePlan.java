@@ -109,9 +109,8 @@ public record RestorePlan(
     }
 
     /**
-     * Returns a human-readable plan. Items that already match the backup are only counted.
-     *
-     * @return a line for each step and each kept item, and the totals
+     * {@return a human-readable plan, with a line for each step and each {@linkplain #kept() kept} item, followed by the totals} Items that
+     * already match the backup are only counted.
      */
     @Override
     public String describe() {

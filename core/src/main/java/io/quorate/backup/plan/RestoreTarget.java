@@ -13,10 +13,11 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Internal, public only for another package of Quorate: the current state of the target cluster of a restore.
  *
- * @param state its brokers and topics, with the effective values of the topic configs of the backup
+ * @param state the target's brokers and topics, with the effective value of each topic config that the backup contains
  * @param cluster a current backup of the target
  * @param logs the offset ranges of the partitions in which the backup's groups have committed offsets
- * @param byTime the first offset at or after each timestamp, or -1 if all records are older; only if offsets are restored by timestamp
+ * @param byTime the first offset at or after each timestamp, or -1 if all records are older. The map is filled only if offsets are restored
+ *     by timestamp
  */
 public record RestoreTarget(
         ClusterState state,

@@ -246,8 +246,8 @@ public final class CutoverObserver {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic, for clusters on which that cannot be checked. Has no effect if topics
-         * are known to be hidden. If not set, the rules about topics are reported as unverified on such a cluster.
+         * Acknowledges that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and by default
+         * the rules about topics are then reported as unverified. This setting has no effect if topics are known to be hidden.
          *
          * @return this builder
          */
