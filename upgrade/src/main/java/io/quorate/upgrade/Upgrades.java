@@ -43,8 +43,9 @@ import org.apache.kafka.clients.admin.Admin;
  * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).requireSuccess();     // feature levels; cannot be rolled back
  * }</pre>
  *
- * <p>If the process dies, run the program again with the same journal: it continues from the state of the cluster. If you repeat a start,
- * finalization or rollback that is already complete, the call returns its outcome and changes nothing.
+ * <p>A <i>run</i> executes a plan and records its progress in an {@link UpgradeJournal}. If your process dies, start your program again
+ * with the same journal. The run then continues from the current state of the cluster. If you repeat a start, finalization or rollback that
+ * is already complete, the call returns its outcome and changes nothing.
  *
  * <p>Immutable and thread-safe: methods such as {@link #listener} return a modified copy.
  */
@@ -68,8 +69,9 @@ public final class Upgrades {
     /**
      * Returns the entry point for a cluster.
      *
-     * @param quorate the cluster; its {@code Admin} must reach it while any one node is down, and stay open until every run has ended
-     * @param lifecycle stops, updates and starts its nodes
+     * @param quorate the cluster. Its {@code Admin} client must be able to reach the cluster while any one node is down, and must stay open
+     *     until every run has ended
+     * @param lifecycle stops, updates and starts the cluster's nodes
      * @param journal records progress, so that a run can resume after a crash; it must not be stored in this cluster
      * @return an instance with default settings
      */
@@ -85,7 +87,7 @@ public final class Upgrades {
     }
 
     /**
-     * Reads the Kafka release of each broker, such as 4.3.x: the protocol does not reveal the patch number. Changes nothing.
+     * Reads the Kafka release of each broker, such as 4.3.x. The Kafka protocol does not reveal the patch number. Changes nothing.
      *
      * <p>If your kafka-clients release cannot send a request to one specific broker, this method connects to each broker directly. If those
      * connections need TLS, use {@link UpgradeObserver#observeBrokerVersions} with {@link UpgradeObserver.Builder#sockets}.
@@ -139,7 +141,7 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how long to wait until the next node may be stopped. The default is 30 min.
+     * Sets how long to wait for the cluster to reach a state in which the next node can be stopped safely. The default is 30 min.
      *
      * @param value a positive duration
      * @return a copy with this setting
@@ -149,7 +151,8 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how plans and migrations connect to controllers that listen with TLS. The default is plain sockets.
+     * Sets the socket factory that is used during planning and migration to connect to controllers with TLS listeners. The default is plain
+     * sockets.
      *
      * @param value a socket factory from {@link io.quorate.observe.ClientSockets#of}
      * @return a copy with this setting
@@ -194,8 +197,8 @@ public final class Upgrades {
     }
 
     /**
-     * Starts or resumes the part that can be rolled back: each node is stopped, updated and started in turn. If a run is blocked, you can
-     * continue it by starting a plan with corrected settings.
+     * Starts or resumes the rolling phase, in which each node is stopped, updated and started in turn. This phase can be rolled back. If a
+     * run ends as {@code BLOCKED}, you can continue it by starting a plan with corrected settings.
      *
      * @param plan the plan to run
      * @return the run, which continues in a background thread
@@ -212,8 +215,8 @@ public final class Upgrades {
      *
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if {@link #start} has not finished, if the plan is a restart, or if the
-     *     plan is not executable and no run of it has begun; nothing was changed
+     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if {@link #start} has not finished, or if the plan is a restart. It is
+     *     also thrown for a plan that is not executable and was never started. Nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
     public UpgradeExecution finalizeUpgrade(UpgradePlan plan) {
@@ -249,8 +252,8 @@ public final class Upgrades {
      * @param secrets the secrets of the plan's config changes, which the journal does not store
      * @return the run, with the same id; empty if there is none
      * @throws io.quorate.upgrade.execute.UpgradeRefusedException if a secret is missing, or if the run was begun by an earlier Quorate
-     *     release that did not store the plan. If a secret is missing, this method first starts the nodes that the run had stopped, except
-     *     for nodes whose update was interrupted or has failed
+     *     release that did not store the plan. If a secret is missing, this method first starts the nodes that the run had stopped. A node
+     *     stays down if its update was interrupted or has failed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */
     public Optional<UpgradeExecution> resume(Map<String, String> secrets) {
@@ -268,7 +271,7 @@ public final class Upgrades {
     }
 
     /**
-     * Abandons the unfinished run, so that the journal accepts another plan. The journal keeps its fencing token. No node is changed or
+     * Abandons the unfinished run, so that another plan can be started. The journal's fencing token is not reset. No node is changed or
      * started.
      *
      * @param reason the reason to record in the journal

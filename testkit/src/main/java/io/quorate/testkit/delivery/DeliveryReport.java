@@ -18,10 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of a {@link DeliveryCheck}. The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the
- * evidence. The error also names the likely cause if the evidence rules out other causes. With {@link DeliveryCheck#application}, a failure
- * also keeps the application's log and the brokers' files, and the error gives the path of the log. If the cluster is closed or the test
- * does not own it, the log is kept in {@code java.io.tmpdir}.
+ * The result of a {@link DeliveryCheck}. The check submits test {@linkplain Item items} to an application and looks for them in the
+ * application's output. An item is <i>accepted</i> if the call that submitted it succeeded.
+ *
+ * <p>The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the evidence. The error also names the
+ * likely cause if the evidence rules out other causes. If an assertion fails and the check used {@link DeliveryCheck#application}, the
+ * application's log and the brokers' files are kept. The error gives the path of the log. If the cluster is already closed or the test did
+ * not start it, the log is kept in {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -34,7 +37,8 @@ public final class DeliveryReport {
      *
      * @param kind {@code LOST}, {@code DUPLICATED} (once for each extra copy), {@code REORDERED} or {@code ABORTED_READ}
      * @param item the item
-     * @param fault the name of the fault during which it happened, or {@code "no fault"}. A fault lasts until the next one starts
+     * @param fault the name of the fault during which the anomaly happened, or {@code "no fault"}. A fault is considered to last until the
+     *     next fault starts
      */
     public record Problem(Anomaly.Kind kind, Item item, String fault) {}
 
@@ -106,14 +110,15 @@ public final class DeliveryReport {
                                 Collectors.collectingAndThen(Collectors.toList(), this::counts))));
     }
 
-    /** {@return how many items the input accepted} */
+    /** {@return the number of items that were submitted successfully} */
     public long accepted() {
         return accepted;
     }
 
     /**
-     * {@return how many items may be missing from the output without being lost} An item counts here if its input call failed or timed out,
-     * or if it was sent before the application had delivered any item with the same key.
+     * {@return the number of items that are not required to reach the output} Such an item is not reported as lost if it is missing. An
+     * item is included if the call that submitted it failed or timed out. An item is also included if it was submitted before the
+     * application had delivered any item with the same key.
      */
     public long unknown() {
         return unknown;
@@ -134,14 +139,15 @@ public final class DeliveryReport {
         return of(Anomaly.Kind.DUPLICATED);
     }
 
-    /** {@return the accepted items whose first copy came after a later item of their key} */
+    /** {@return the accepted items that first appeared in the output after a later item with the same key} */
     public List<Problem> reordered() {
         return of(Anomaly.Kind.REORDERED);
     }
 
     /**
-     * {@return the longest stall since the start of the first fault} The duration excludes the time in which {@code LOST_COMMIT} waits for
-     * groups to become empty, the check blocks producers, or a process shuts down after SIGTERM.
+     * {@return the longest stall since the start of the first fault} The duration excludes delays that the check itself causes. These
+     * delays occur while {@link DeliveryFault#LOST_COMMIT} waits for groups to become empty, while the check blocks producers, and while
+     * the application shuts down after SIGTERM.
      */
     public Stall longestStall() {
         return stalls.stream()
@@ -156,11 +162,11 @@ public final class DeliveryReport {
     }
 
     /**
-     * Asserts that every accepted item is in the output, and that no item of an aborted transaction is.
+     * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
-     * <p>If the check ran with {@code application}, several brokers and {@code KILL_LEADER}, this assertion also fails if the application
-     * writes to a topic with only one replica. However, if that topic was created during the run and the cluster's default replication
-     * factor is 1, {@link #assertConclusive} fails instead.
+     * <p>This assertion also fails if the application writes to a topic with only one replica. That rule applies only if the check used
+     * {@link DeliveryCheck#application} and {@link DeliveryFault#KILL_LEADER} on a cluster with several brokers. If the topic was created
+     * during the run and the cluster's default replication factor is 1, {@link #assertConclusive} fails instead.
      *
      * @return this
      */
@@ -177,7 +183,7 @@ public final class DeliveryReport {
     }
 
     /**
-     * Asserts all that {@link #assertAtLeastOnce} does, and that no item is in the output more than once.
+     * Makes the same assertions as {@link #assertAtLeastOnce}, and also asserts that no item is in the output more than once.
      *
      * @return this
      */
@@ -207,7 +213,7 @@ public final class DeliveryReport {
     }
 
     /**
-     * Asserts that no key went without output for too long. The time depends on the machine and on the brokers' timeouts.
+     * Asserts that no key went without output for too long. The length of a stall depends on the machine and on the brokers' timeouts.
      *
      * @param limit the longest acceptable stall
      * @return this
@@ -225,9 +231,9 @@ public final class DeliveryReport {
      *
      * <ul>
      *   <li>The application's process was killed, and a partition leader failed over.
-     *   <li>At least one send failed for each topic that the application writes.
+     *   <li>At least one send failed for each topic that the application writes regularly.
      *   <li>An offset commit was reverted, unless the application's transactions make a lost commit impossible.
-     *   <li>The outage of each dependency delayed items.
+     *   <li>For each {@linkplain DeliveryCheck#dependency dependency}, items were delayed while that dependency was down.
      * </ul>
      *
      * @return this
@@ -317,7 +323,9 @@ public final class DeliveryReport {
         return String.join("\n", lines);
     }
 
-    /** {@return an SVG document that shows when the items of each key went in and came out, with the start of each fault} */
+    /**
+     * {@return an SVG document that shows when each key's items were submitted, when they reached the output, and when each fault started}
+     */
     public String timelineSvg() {
         return TimelineSvg.of(chart);
     }

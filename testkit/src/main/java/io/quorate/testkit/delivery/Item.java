@@ -2,10 +2,10 @@
 package io.quorate.testkit.delivery;
 
 /**
- * One unit of a delivery check's traffic, such as an order.
+ * A unit of test input, such as an order, that a {@link DeliveryCheck} submits to an application.
  *
- * @param id identifies the item in the output. Ids start at 100,001, and no two checks in a JVM share one
- * @param key the ordering key, such as {@code key-3}. The next item of a key is submitted after the input call of the previous one has
- *     finished, except with {@link DeliveryCheck#inputAsync}
+ * @param id identifies the item in the output. Ids start at 100,001, and no two checks in a JVM use the same id
+ * @param key the ordering key, such as {@code key-3}. The check waits until the call that submits an item has finished before it submits
+ *     the next item with the same key. With {@link DeliveryCheck#inputAsync}, the check does not wait
  */
 public record Item(int id, String key) {}

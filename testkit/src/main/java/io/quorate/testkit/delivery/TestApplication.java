@@ -40,19 +40,21 @@ import org.jspecify.annotations.Nullable;
  *   <li>as the properties of Spring Boot (including the properties for each kind of client), Spring Cloud Stream, Quarkus and Micronaut
  *   <li>as system properties with Kafka's names, such as {@code bootstrap.servers} and {@code kafka.bootstrap.servers}
  *   <li>as environment variables, such as {@code BOOTSTRAP_SERVERS} and {@code KAFKA_BOOTSTRAP_SERVERS}
- *   <li>in place of <code>${bootstrap.servers}</code>, or another such setting, in arguments, options, properties and variables
+ *   <li>through placeholders such as <code>${bootstrap.servers}</code>, which you can use in arguments, JVM options, system properties and
+ *       environment variables
  * </ul>
  *
- * <p><b>Other addresses are not redirected</b>, so set them to the placeholder yourself. This applies to properties that the application
- * defines, and to the address of a single channel or client in Quarkus and Micronaut. For an application that runs from a jar, it also
- * applies to the address of a single binding or named binder of Spring Cloud Stream.
+ * <p><b>Other broker addresses are not redirected to the test cluster.</b> Set them to <code>${bootstrap.servers}</code> yourself. You must
+ * do so for the application's custom properties, and for an address that is configured on an individual Quarkus or Micronaut channel or
+ * client. If the application runs from a jar, you must also do so for an address that is configured on an individual Spring Cloud Stream
+ * binding or named binder.
  *
  * <p>If a kafka-clients client has a bootstrap address outside the test cluster, a Java agent stops the client before it connects, and the
- * check fails. Two kinds of outside address are allowed, and are named in the report: an address that you pass to this class as
- * {@code host:port}, and the address of any {@link TestCluster} that is open in the test's JVM when the process starts.
+ * check fails. There are two exceptions. A client may use an address that you pass to a method of this class as {@code host:port}. A client
+ * may also use any {@link TestCluster} that is open in the test's JVM when the process starts. The report names these addresses.
  *
- * <p>The placeholder <code>${quorate.instance}</code> is 1 in the first instance, and 2 in a
- * {@linkplain DeliveryCheck#allowSecondInstance second instance} and its restarts.
+ * <p>The placeholder <code>${quorate.instance}</code> resolves to 1 in the first instance of the application. It resolves to 2 in a
+ * {@linkplain DeliveryCheck#allowSecondInstance second instance}, even after that instance is restarted.
  *
  * <p>Spring Boot's connection pool is set to wait one second for a connection instead of 30, so that calls fail while the database is down.
  */
@@ -106,7 +108,7 @@ public final class TestApplication {
     }
 
     /**
-     * Describes an application that {@code java -jar} starts, such as a jar of Spring Boot.
+     * Describes an application that {@code java -jar} starts, such as a Spring Boot jar.
      *
      * @param jar the executable jar
      * @return the application, not yet started
@@ -121,7 +123,7 @@ public final class TestApplication {
     }
 
     /**
-     * Adds arguments of {@code main}.
+     * Adds arguments to pass to {@code main}.
      *
      * @param arguments the arguments
      * @return this application
@@ -132,8 +134,7 @@ public final class TestApplication {
     }
 
     /**
-     * Adds options of the JVM. Unless the options say otherwise, the JVM uses the serial collector and only the C1 compiler, which start
-     * fastest.
+     * Adds JVM options. Unless the options say otherwise, the JVM uses the serial collector and only the C1 compiler, which start fastest.
      *
      * @param options the options, such as {@code -Xmx256m}
      * @return this application
@@ -144,9 +145,9 @@ public final class TestApplication {
     }
 
     /**
-     * Sets a system property. If the property is a Kafka security setting, the value replaces the super user's value under every name by
-     * which the application receives that setting. For example, this call runs the application as another principal:
-     * {@code cluster.principal("shop").forEach(application::systemProperty)}.
+     * Sets a system property. By default, the application gets the security settings of the cluster's super user. If you set a Kafka
+     * security setting here, your value is also used in every framework property and environment variable for that setting. For example,
+     * this call runs the application as another principal: {@code cluster.principal("shop").forEach(application::systemProperty)}.
      *
      * @param name the name
      * @param value the value, which is converted to text

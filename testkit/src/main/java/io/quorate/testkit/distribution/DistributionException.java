@@ -4,8 +4,8 @@ package io.quorate.testkit.distribution;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jars of a Kafka release could not be found or downloaded. The message says what was looked for, where, and what
- * to do.
+ * Thrown when the jars of a Kafka release cannot be found or downloaded. The message says what was searched for and where, and suggests a
+ * remedy.
  */
 public final class DistributionException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -37,10 +37,11 @@ public final class KafkaDistribution {
     }
 
     /**
-     * Returns a released Kafka, 2.1 or later. Its jars come from Maven's local repository, or from the repositories and mirrors of the
-     * Maven settings of this user and machine; once they are cached, no network is needed. In a Maven build, the settings, local repository
-     * and offline mode of that build apply. The system properties {@code quorate.maven.settings} (a {@code settings.xml}),
-     * {@code maven.repo.local} and {@code quorate.maven.offline} ({@code true} or {@code false}) take precedence.
+     * Returns the distribution of a Kafka release, which must be 2.1 or later. The jars come from Maven's local repository, or are
+     * downloaded from the repositories and mirrors in Maven's user and global settings. Once the jars are cached, no network is needed. In
+     * a Maven build, the settings, local repository and offline mode of that build apply. The system properties
+     * {@code quorate.maven.settings} (a {@code settings.xml}), {@code maven.repo.local} and {@code quorate.maven.offline} ({@code true} or
+     * {@code false}) take precedence.
      *
      * @param version a release, such as {@code 3.9.2}
      * @return that release

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Internal, public only for another package of Quorate: a cache directory for files that are slow to create. It may be deleted at any time;
  * its contents are recreated.
  *
- * <p>Its location is the system property {@value #PROPERTY}; else {@code quorate} below {@code XDG_CACHE_HOME}; else
- * {@code ~/.cache/quorate}.
+ * <p>The system property {@value #PROPERTY} sets the location. The default is {@code $XDG_CACHE_HOME/quorate}, or {@code ~/.cache/quorate}
+ * if that environment variable is not set.
  */
 public final class QuorateCache {
     /** The system property that names the directory. */

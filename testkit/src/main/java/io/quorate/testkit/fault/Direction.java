@@ -2,13 +2,13 @@
 package io.quorate.testkit.fault;
 
 /**
- * Selects the connections of a fault by the side that opens them. TCP needs acknowledgements, so a connection cannot fail
- * in one direction only. A one-way fault means that one side cannot connect to the other.
+ * Selects the connections that a network fault affects, based on which side opened them. TCP needs acknowledgements, so a connection cannot
+ * fail in one direction only. A one-way fault means that one side cannot connect to the other.
  */
 public enum Direction {
-    /** Connections that the node opens to others: it cannot fetch, but can be fetched from. */
+    /** Connections that the node opens to its peers. If they are cut, the node cannot fetch, but peers can still fetch from the node. */
     OUTGOING,
-    /** Connections that others open to the node: it cannot be fetched from, but can fetch. */
+    /** Connections that peers open to the node. If they are cut, peers cannot fetch from the node, but the node can still fetch. */
     INCOMING,
     /** Connections opened by either side. */
     BOTH

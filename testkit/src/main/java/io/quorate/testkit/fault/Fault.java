@@ -4,22 +4,19 @@ package io.quorate.testkit.fault;
 /** A fault that lasts until it is closed. Thread-safe. */
 public interface Fault extends AutoCloseable {
     /**
-     * Returns the affected node. If the fault targeted a role, this is the node that had the role at injection.
+     * Returns the affected node. If the {@link Target} was a role, such as the leader of a partition, this method returns the node that had
+     * the role when the fault was injected.
      *
      * @return a node id, or -1 if the fault is not specific to a node
      */
     int nodeId();
 
-    /**
-     * Returns a human-readable description of the fault.
-     *
-     * @return such as "killed node 2"
-     */
+    /** {@return a human-readable description of the fault, such as "killed node 2"} */
     String describe();
 
     /**
-     * Undoes the fault, unless it is already undone. Waits for a restarted node to rejoin, but not for the cluster to recover; for that,
-     * see {@link Recovery}.
+     * Undoes the fault, unless it is already undone. Waits for a restarted node to rejoin, but not for the cluster to recover. To wait for
+     * recovery, use {@link Recovery}.
      *
      * @throws FaultException if it cannot be undone
      */

@@ -41,7 +41,7 @@ public final class FaultSchedule {
     /**
      * Returns a builder for a schedule.
      *
-     * @param seed the random seed; pass the one that a failed run printed to reproduce its schedule
+     * @param seed the random seed. To reproduce a failed run, pass the seed that the run printed
      * @return a builder
      */
     public static FaultScheduleBuilder seeded(long seed) {
@@ -95,11 +95,7 @@ public final class FaultSchedule {
         return seed;
     }
 
-    /**
-     * Returns the planned faults.
-     *
-     * @return the steps, ordered by start time
-     */
+    /** {@return the planned faults, ordered by start time} */
     public List<FaultStep> steps() {
         return steps;
     }
@@ -109,9 +105,10 @@ public final class FaultSchedule {
     }
 
     /**
-     * Prints the seed, then runs the schedule in the calling thread. Each step waits until the cluster has recovered enough to stay within
-     * the limit on affected nodes, so a run can take longer than planned. All faults are undone at the end, even after a failure, and the
-     * cluster has recovered when this method returns.
+     * Prints the seed, then runs the schedule in the calling thread. A node is considered affected until the cluster has recovered from its
+     * fault. A step is delayed while it would exceed the {@linkplain FaultScheduleBuilder#disturbedAtMost limit on affected nodes}, so a
+     * run can take longer than planned. All faults are undone at the end, even after a failure, and the cluster has recovered when this
+     * method returns.
      *
      * @param cluster a cluster with the nodes that the schedule was made for
      * @return the executed steps and their timing

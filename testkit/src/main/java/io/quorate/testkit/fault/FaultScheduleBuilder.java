@@ -24,8 +24,8 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Sets the kinds of fault to choose from. If not set, {@code KILL}, {@code STOP} and {@code PAUSE}, which do not need a cluster built
-     * with {@code links()}.
+     * Sets the kinds of fault to choose from. The defaults are {@code KILL}, {@code STOP} and {@code PAUSE}, which do not need a cluster
+     * built with {@code links()}.
      *
      * @param first one kind
      * @param more other kinds

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * Injects faults into a cluster: kills, stops, pauses and isolates nodes, and fills their disks. Closing a fault undoes it. Faults that are
- * still active are undone in reverse order when this object is closed, and end at the latest when the cluster is closed.
+ * still active are undone in reverse order when this object is closed. Closing the cluster also ends all faults.
  *
  * <pre>{@code
  * try (Faults faults = Faults.on(cluster)) {
@@ -61,7 +61,7 @@ public final class Faults implements AutoCloseable {
      * Kills all running nodes of a rack simultaneously (SIGKILL).
      *
      * @param rack a value of {@code broker.rack}
-     * @return a fault that restarts these nodes in parallel when closed; its node id is that of the first node
+     * @return a fault that restarts these nodes in parallel when closed. {@link Fault#nodeId()} returns the first killed node
      */
     public Fault killRack(String rack) {
         return killTogether(
@@ -71,7 +71,7 @@ public final class Faults implements AutoCloseable {
     /**
      * Kills all running nodes simultaneously (SIGKILL), as in a power failure.
      *
-     * @return a fault that restarts these nodes in parallel when closed; its node id is that of the first node
+     * @return a fault that restarts these nodes in parallel when closed. {@link Fault#nodeId()} returns the first killed node
      */
     public Fault killAll() {
         return killTogether("all nodes", node -> true);
@@ -103,8 +103,8 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Freezes a node (SIGSTOP, or the container's freezer): its connections stay open, but it does not respond. If this JVM is killed in
-     * the meantime, a frozen process is killed too.
+     * Freezes a node with SIGSTOP or, for a container, by pausing the container. The node's connections stay open, but it does not respond.
+     * If this JVM is killed in the meantime, a frozen process is killed too.
      *
      * @param target the node
      * @return a fault that resumes the node when closed
@@ -155,8 +155,8 @@ public final class Faults implements AutoCloseable {
 
     /**
      * Simulates full disks by preventing a node's files from growing: writes fail with an {@link java.io.IOException}. A broker with one
-     * log dir exits soon after. The server log cannot grow either, so messages logged during the fault are lost. Linux only
-     * ({@code prlimit}); does not need root.
+     * log dir exits soon after. The server log cannot grow either, so messages logged during the fault are lost. This fault uses
+     * {@code prlimit}, so it works only on Linux. It does not need root.
      *
      * @param target the node
      * @return a fault that lifts the limit and restarts the node when closed, because an offline log dir needs a restart
@@ -168,7 +168,7 @@ public final class Faults implements AutoCloseable {
 
     /**
      * Simulates a disk failure by removing a node's last log dir. The broker notices within seconds, when it next writes a checkpoint or
-     * creates a file there. It exits if this was its only log dir, and otherwise continues without it.
+     * creates a file there. The broker exits if it has no other log dir. Otherwise it continues with the remaining log dirs.
      *
      * @param target the node
      * @return a fault that restores the log dir and restarts the node when closed, because an offline log dir needs a restart
@@ -198,8 +198,8 @@ public final class Faults implements AutoCloseable {
 
     /**
      * Moves the leadership of all partitions that a node leads to other in-sync replicas. To clients this looks like a controlled shutdown,
-     * but the node keeps running. It uses only the admin client ({@code alterPartitionReassignments} to reorder the replicas, then
-     * {@code electLeaders}), so it also works on clusters from {@link TestCluster#connect}. Needs Kafka 2.4.
+     * but the node keeps running. This method reorders the replicas with {@code alterPartitionReassignments} and then calls
+     * {@code electLeaders}. It uses only the admin client, so it also works on clusters from {@link TestCluster#connect}. Needs Kafka 2.4.
      *
      * @param target the node
      * @return a fault that restores the replica order and the preferred leaders when closed
@@ -210,9 +210,9 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Throttles all clients without a quota of their own, per client id and broker ({@code producer_byte_rate},
-     * {@code consumer_byte_rate}). It uses only the admin client, so it also works on clusters from {@link TestCluster#connect}. The quotas
-     * take a moment to reach each broker. Needs Kafka 2.6.
+     * Throttles all clients that have no quota of their own. The limit is set as {@code producer_byte_rate} and {@code consumer_byte_rate},
+     * and applies to each client id on each broker. This method uses only the admin client, so it also works on clusters from
+     * {@link TestCluster#connect}. The quotas take a moment to reach each broker. Needs Kafka 2.6.
      *
      * @param bytesPerSecond at least 1
      * @return a fault, not specific to a node, that restores the previous quotas when closed

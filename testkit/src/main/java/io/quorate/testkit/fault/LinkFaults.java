@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects network faults on the links of one node. Requires a cluster that was built with
- * {@link io.quorate.testkit.cluster.TestClusterBuilder#links()}. A node's connections to itself are never affected.
+ * Injects network faults on the {@linkplain io.quorate.testkit.link.Link links} (connections) between one node and its peers. Requires a
+ * cluster that was built with {@link io.quorate.testkit.cluster.TestClusterBuilder#links()}. A node's connections to itself are never
+ * affected.
  *
  * <pre>{@code
  * faults.links(Target.leaderOf("orders", 0)).with(Peers.BROKERS).direction(Direction.OUTGOING).cut();
@@ -33,7 +34,7 @@ public final class LinkFaults {
     }
 
     /**
-     * Sets which kinds of peers are at the other end. If not set, all of them.
+     * Limits the fault to connections with the given kinds of peer. By default, all kinds are affected.
      *
      * @param first one kind
      * @param more other kinds
@@ -49,7 +50,7 @@ public final class LinkFaults {
     }
 
     /**
-     * Sets which nodes are at the other end. If not set, all nodes, and clients.
+     * Limits the fault to connections with the given nodes. By default, connections with all nodes and all clients are affected.
      *
      * @param nodeIds their ids
      * @return this

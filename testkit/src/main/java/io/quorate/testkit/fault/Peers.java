@@ -3,13 +3,17 @@ package io.quorate.testkit.fault;
 
 import io.quorate.testkit.link.Traffic;
 
-/** The kinds of peer at the other end of a node's links. */
+/** The kinds of peer at the other end of a node's connections, for use with {@link LinkFaults}. */
 public enum Peers {
-    /** The other brokers: replication, other inter-broker requests and, in ZooKeeper mode, requests from the controller. */
+    /**
+     * The other brokers. These connections carry replication and other inter-broker requests. In ZooKeeper mode, they also carry requests
+     * from the controller.
+     */
     BROKERS(Traffic.BROKER),
     /**
-     * The controllers and, if the node is a controller, the brokers that connect to it: heartbeats, metadata and votes. In ZooKeeper mode
-     * this means ZooKeeper: sessions, metadata and controller election.
+     * The controllers. If the node is itself a controller, the brokers that connect to it are included. These connections carry heartbeats,
+     * metadata and votes. In ZooKeeper mode, this constant selects the connections to ZooKeeper, which are used for sessions, metadata and
+     * controller election.
      *
      * <p>A broker that is cut off from the controllers keeps serving outdated metadata, in which it is online and still a leader. If the
      * admin client of an assertion is connected to that broker, the assertion sees the outdated metadata. To prevent this, also cut the

@@ -22,9 +22,11 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Checks whether a cluster has recovered: all nodes run, all brokers are registered and unfenced, every partition has a leader and a full
- * ISR, and every voter and observer of the metadata quorum has caught up in the last few seconds. It uses only the admin client, and needs
- * Kafka 2.1. With ZooKeeper, a broker that hung for longer than its session timeout may briefly answer as if nothing had happened.
+ * Checks whether a cluster has recovered from a fault. All nodes must be running, and all brokers must be registered and unfenced. Every
+ * partition must have a leader and a full ISR. Every voter and observer of the metadata quorum must have caught up in the last few seconds.
+ *
+ * <p>The check uses only the admin client, and needs Kafka 2.1 or later. With ZooKeeper, a broker that hung for longer than its session
+ * timeout may briefly return outdated metadata, in which the cluster still looks healthy.
  *
  * <p>Thread-safe.
  */

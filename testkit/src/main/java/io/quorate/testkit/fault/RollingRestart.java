@@ -76,7 +76,7 @@ public final class RollingRestart {
     /**
      * Sets which nodes are restarted. If not set, all.
      *
-     * @param newNodeIds their ids; without any, no node is restarted
+     * @param newNodeIds the node ids. If you pass none, no node is restarted
      * @return this
      */
     public RollingRestart nodes(int... newNodeIds) {

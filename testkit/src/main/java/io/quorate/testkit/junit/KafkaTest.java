@@ -29,27 +29,28 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p><b>Scope.</b> On a class, all tests of the class and of its nested classes share the cluster; injected topics and groups have unique
  * names in each test. On a method, the test gets its own cluster, even if the class has the same settings. The nearest annotation applies.
- * As a meta-annotation it holds a team's defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface TeamKafkaTest {}}. This
- * annotation does not make a method a test, so the method also needs {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions}.
+ * You can use {@code @KafkaTest} as a meta-annotation to define shared defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface
+ * TeamKafkaTest {}}. This annotation does not make a method a test, so the method also needs {@code @Test}, {@code @ParameterizedTest} or
+ * {@link KafkaVersions}.
  *
  * <p><b>Lifecycle.</b> The cluster starts when the first test needs it, and stops after the last test of the class, or after the
  * annotated method. If a test fails, the logs and data of the nodes are kept, and the failure names their directory. Test
  * classes can run in parallel, each with its own cluster.
  *
- * <p><b>Spring.</b> Put the annotation on the class, for example next to {@code @SpringBootTest}; on a method it is rejected. It
- * overrides the broker addresses and security settings under {@code spring.kafka} and {@code spring.cloud.stream}, so the
- * application and the injected objects use the same cluster. If a Cloud Stream binder is configured by a system property or an
- * environment variable that cannot be overridden, the application is not started. Test classes that share a cached application
- * context share its cluster, which stops after the context is closed. The brokers auto-create topics that are not listed in
- * {@link #topics()}.
+ * <p><b>Spring.</b> Put the annotation on the class, for example next to {@code @SpringBootTest}. A Spring test cannot use it on a method.
+ * The annotation overrides the broker addresses and security settings under {@code spring.kafka} and {@code spring.cloud.stream}, so the
+ * application and the injected objects use the same cluster. The annotation cannot override system properties or environment variables for
+ * a Spring Cloud Stream binder. If such a property or variable conflicts with the test cluster's connection settings, the application is
+ * not started. Test classes that share a cached application context also share one cluster, which stops after the context is closed. The
+ * brokers auto-create topics that are not listed in {@link #topics()}.
  *
  * <p><b>Injection.</b> Tests, lifecycle methods and constructors can have these parameters:
  *
  * <ul>
  *   <li>{@link io.quorate.testkit.cluster.TestCluster}, and its shared {@code Admin}, which is closed with the cluster
- *   <li>{@code Producer<K, V>} and {@code Consumer<K, V>}, or {@code KafkaProducer} and {@code KafkaConsumer}, for types with
- *       built-in serializers, closed after the test. A producer is idempotent with {@code acks=all}; a consumer has a new group
- *       and starts at the earliest offset. {@link ClientProperties} overrides their settings
+ *   <li>{@code Producer<K, V>} and {@code Consumer<K, V>}, or {@code KafkaProducer} and {@code KafkaConsumer}. The key and value types must
+ *       have built-in serializers. These clients are closed after the test. A producer is idempotent with {@code acks=all}. A consumer has
+ *       a new group and starts at the earliest offset. {@link ClientProperties} overrides their settings
  *   <li>a {@code String} with {@link KafkaTopic}: the name of a new topic
  *   <li>{@link io.quorate.testkit.load.Workload}: an idempotent producer, a transactional producer and a group of two consumers, running on
  *       a new topic and stopped after the test
@@ -66,7 +67,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Inherited
 @ExtendWith(KafkaTestExtension.class)
 public @interface KafkaTest {
-    /** {@return the number of nodes or, with {@link Layout#SEPARATE}, of brokers; at least 1} */
+    /** {@return the number of nodes; at least 1} With {@link Layout#SEPARATE}, this number does not include the controllers. */
     int nodes() default 3;
 
     /** {@return the number of controllers with {@link Layout#SEPARATE}; at least 1} */
@@ -91,19 +92,20 @@ public @interface KafkaTest {
     String[] properties() default {};
 
     /**
-     * Returns whether the brokers have the defaults that a whole application expects: they auto-create topics, and {@code
-     * default.replication.factor} is the number of brokers, up to 3. Kafka Streams relies on that factor for its internal topics.
-     * {@link #properties()} overrides both.
+     * Returns whether the brokers use defaults that suit a test of a complete application. If true, the brokers auto-create topics, and
+     * {@code default.replication.factor} is the number of brokers, up to 3. Kafka Streams relies on that factor for its internal topics.
+     * {@link #properties()} can override both settings.
      *
-     * @return false by default, which means no auto-creation and one replica; a Spring test always has these defaults
+     * @return false by default, which means that topics are not auto-created and the default replication factor is 1. A Spring test always
+     *     behaves as if the value were true
      */
     boolean applicationDefaults() default false;
 
     /**
-     * Returns the topics to create before the first test, and before a Spring application starts. By then every broker knows
-     * their leaders. Each has {@link #partitions()} partitions and one replica per broker, up to 3. Tests that share the cluster
-     * share these topics and their records; {@link KafkaTopic} gives a test its own. In a Spring test, a name can contain
-     * placeholders such as <code>${shop.topic}</code>.
+     * Returns the topics to create before the first test, and before a Spring application starts. By then, every broker has the partition
+     * leaders in its metadata. Each topic has {@link #partitions()} partitions and one replica per broker, up to 3. Tests that share the
+     * cluster share these topics and their records. Use {@link KafkaTopic} to give a test its own topic. In a Spring test, a name can
+     * contain placeholders such as <code>${shop.topic}</code>.
      *
      * @return the topic names; an invalid name fails the test before the cluster starts
      */

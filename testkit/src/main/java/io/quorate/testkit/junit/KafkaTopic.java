@@ -20,23 +20,15 @@ public @interface KafkaTopic {
     /**
      * Returns the prefix of the topic name.
      *
-     * @return letters, digits, {@code .}, {@code _} and {@code -}. If not set, the parameter's name where the compiler keeps
-     *     it ({@code -parameters}), else {@code arg0} and so on
+     * @return a prefix of letters, digits, {@code .}, {@code _} and {@code -}. The default is the parameter's name. If the test was
+     *     compiled without {@code -parameters}, that name is {@code arg0}, {@code arg1} and so on
      */
     String value() default "";
 
-    /**
-     * Returns the number of partitions.
-     *
-     * @return 1 or more. If not set, 1
-     */
+    /** {@return the number of partitions; at least 1} The default is 1. */
     int partitions() default 1;
 
-    /**
-     * Returns the replication factor.
-     *
-     * @return 1 or more, or 0 for as many as there are brokers, but at most 3. If not set, 0
-     */
+    /** {@return the replication factor} The default is 0, which means one replica per broker, up to 3. */
     int replicas() default 0;
 
     /**

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Runs a test once for each of the given Kafka releases. On a method, it replaces {@code @Test}. On a class, all tests and nested classes
- * run on one release before the next; JUnit calls the class's {@code @BeforeAll} and {@code @AfterAll} methods only once, and no cluster is
- * injected into them. Needs JUnit 5.13.
+ * run on one release before any test runs on the next release. JUnit calls the class's {@code @BeforeAll} and {@code @AfterAll} methods
+ * only once, and no cluster is injected into them. Needs JUnit 5.13.
  *
  * <pre>{@code
  * @KafkaVersions({"3.9.2", "4.3.1"})
@@ -22,9 +22,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <p>Other cluster settings come from the nearest {@link KafkaTest}, or from its defaults. If either annotation is on a class, the tests of
- * that class share one cluster per release until the last test ends. Each invocation gets its own cluster if {@code KafkaTest} is on the
- * method, or if this annotation is on the method and there is no {@code KafkaTest}. A method or nested class cannot declare releases if its
- * enclosing class already does. This annotation can be used as a meta-annotation to define a team's standard releases.
+ * that class share one cluster per release until the last test ends. However, if {@code KafkaTest} is on the method, each invocation gets
+ * its own cluster. Each invocation also gets its own cluster if {@code KafkaVersions} is on the method and no {@code KafkaTest} applies. A
+ * method or nested class cannot declare releases if its enclosing class already does. This annotation can be used as a meta-annotation to
+ * define a team's standard releases.
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

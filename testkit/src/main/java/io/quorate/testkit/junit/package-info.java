@@ -1,8 +1,8 @@
 /**
- * Test clusters in JUnit 5 (5.12 and later): {@link io.quorate.testkit.junit.KafkaTest} on a class or a method, and what it injects;
- * {@link io.quorate.testkit.junit.KafkaVersions} for tests that run on several releases; and
- * {@link io.quorate.testkit.junit.TestClusterExtension} for settings that only the builder offers. Clusters are closed after their tests,
- * and their logs kept when one failed.
+ * Test clusters for JUnit 5.12 and later. {@link io.quorate.testkit.junit.KafkaTest} starts a cluster for a class or a method, and injects
+ * clients and other parameters. {@link io.quorate.testkit.junit.KafkaVersions} runs tests on several releases. Use
+ * {@link io.quorate.testkit.junit.TestClusterExtension} for settings that only the cluster builder offers. A cluster is closed after its
+ * tests. Its logs are kept if a test failed.
  */
 @NullMarked
 package io.quorate.testkit.junit;

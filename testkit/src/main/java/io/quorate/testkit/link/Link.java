@@ -34,11 +34,7 @@ public record Link(OptionalInt from, int to, Traffic traffic) {
         return from.isPresent() && from.getAsInt() == nodeId;
     }
 
-    /**
-     * Returns whether both ends are the same node: no network is between them.
-     *
-     * @return whether a node connects to itself
-     */
+    /** {@return whether this link connects a node to itself, so that no network lies between its ends} */
     public boolean isWithin() {
         return leaves(to);
     }

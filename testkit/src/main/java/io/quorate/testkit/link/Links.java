@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Proxies in front of the listeners of a cluster's nodes. One thread serves them all;
- * a connection costs two sockets and nothing else. Peers are identified by their {@linkplain NodeAddress source address}, so one port per
- * listener serves all of them, and a link is created on first use.
+ * Proxies in front of the listeners of a cluster's nodes. One thread serves all proxies, and each connection uses only two sockets. A proxy
+ * identifies a peer by its {@linkplain NodeAddress source address}, so all peers of a listener can use the same proxy port. A {@link Link}
+ * groups the connections from one peer to one node for one kind of traffic, and is created on first use.
  *
  * <p>Thread-safe.
  */
@@ -84,11 +84,7 @@ public final class Links implements AutoCloseable {
         return loop.call(() -> loop.reset(which));
     }
 
-    /**
-     * Returns the current connection counts.
-     *
-     * @return the number of open connections of each link that has one
-     */
+    /** {@return the number of open connections per link} Links without an open connection are omitted. */
     public Map<Link, Integer> connections() {
         return loop.call(loop::connections);
     }

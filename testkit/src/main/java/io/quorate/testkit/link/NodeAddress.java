@@ -10,8 +10,8 @@ import java.util.OptionalInt;
 
 /**
  * Internal, public only for another package of Quorate: the loopback address from which a node opens its connections. All of 127.0.0.0/8 is
- * loopback on Linux. Traffic is never inspected, so this works with TLS and SASL, and with releases that do not identify the node in their
- * requests.
+ * loopback on Linux. The proxies of {@link Links} identify a node by this address and never inspect the traffic. They therefore work with
+ * TLS and SASL, and with releases that do not identify the node in their requests.
  */
 public final class NodeAddress {
     /** Away from 127.0.0.1, the address of everybody else, and from 127.0.1.1, that of Debian's host names. */
@@ -36,9 +36,9 @@ public final class NodeAddress {
     }
 
     /**
-     * Returns whether this machine has such addresses.
+     * Returns whether this machine supports a separate loopback address for each node.
      *
-     * @return whether one could be bound
+     * @return whether a socket could be bound to such an address
      */
     public static boolean isUsable() {
         try (ServerSocket socket = new ServerSocket()) {

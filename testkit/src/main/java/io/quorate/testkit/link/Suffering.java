@@ -23,7 +23,7 @@ public final class Suffering implements AutoCloseable {
         return condition;
     }
 
-    /** Ends the condition. Does nothing if it has ended, or if the links are closed. */
+    /** Removes the fault. Does nothing if the fault was already removed, or if the {@link Links} instance is closed. */
     @Override
     public void close() {
         loop.lift(this);

@@ -7,6 +7,6 @@ public enum Traffic {
     CLIENT,
     /** Between brokers, mainly replication. */
     BROKER,
-    /** To a controller, from brokers and from other controllers; to ZooKeeper, from brokers. */
+    /** From a broker or a controller to a controller. In ZooKeeper mode, from a broker to ZooKeeper. */
     CONTROLLER
 }

@@ -10,7 +10,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param partition the partition
  * @param producer the producer's name, or {@code "?"} if the record could not be identified
  * @param sequence the record's sequence number for its producer and partition, starting at 0; -1 if unknown
- * @param offset the offset at which the record was read or, for a commit regression, the observed committed offset; -1 if there is none
+ * @param offset the offset at which the record was read, or -1 if there is none. For {@link Kind#COMMIT_REGRESSED}, the value is the
+ *     committed offset that was observed
  */
 public record Anomaly(Kind kind, TopicPartition partition, String producer, int sequence, long offset) {
     /** The kinds of anomaly. Later releases may add constants. */

@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * An error that a producer or a consumer of the workload received, and how often.
+ * An error that a producer or a consumer of a {@link Workload} received, with the number of occurrences.
  *
- * <p>Client errors are expected while brokers restart, and do not fail the workload. The record counts show their effect.
+ * <p>Client errors are expected while brokers restart, and do not fail the workload. {@link RecordCounts} shows their effect on the
+ * records.
  *
  * @param client the name of the producer or group member
  * @param operation the operation that failed

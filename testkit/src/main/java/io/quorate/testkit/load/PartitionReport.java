@@ -12,9 +12,9 @@ import org.apache.kafka.common.TopicPartition;
  * @param partition the partition
  * @param counts the record counts by outcome
  * @param faults the anomaly counts
- * @param anomalies the first twenty records of each kind of fault; {@code faults} counts them all
- * @param longestTimeWithoutAck the longest gap between acknowledgements to any producer while the load was running, including the gaps
- *     before the first and after the last acknowledgement
+ * @param anomalies the first twenty anomalies of each kind. The totals are in {@code faults}
+ * @param longestTimeWithoutAck the longest time in which no producer received an acknowledgement for this partition while the workload was
+ *     running. The periods before the first and after the last acknowledgement are also considered
  * @param longestTimeWithoutDelivery the longest time in which the group received no record from this partition, measured the same way
  * @param notReadToEnd why the group did not read this partition to its end; empty if it did
  */

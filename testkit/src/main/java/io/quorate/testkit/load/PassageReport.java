@@ -4,17 +4,19 @@ package io.quorate.testkit.load;
 import java.util.List;
 
 /**
- * The result of verifying the workload records that an application, such as a Kafka Streams application, copied to another topic.
+ * The result of {@link Workload#judgePassage}. That method verifies that an application, such as a Kafka Streams application, copied the
+ * workload's records from an input topic to an output topic.
  *
  * @param acknowledged the number of workload records acknowledged in the input topic
  * @param read the number of records read from the output topic
  * @param foreign how many of the records read are valid records of another workload
- * @param unverified the number of acknowledged records that were not found but are not known to be lost, because the application or the
- *     reader may not have finished
+ * @param unverified the number of acknowledged records that were not found in the output but are not known to be lost. The application may
+ *     not have copied them yet, or the output topic may not have been read to its end
  * @param faults the anomaly counts. An acknowledged record is lost if it is missing from the output although the application committed its
  *     offset. A record is reordered if it follows a later one with the same producer, input partition and output partition
  * @param anomalies the first anomalies of each kind
- * @param incompleteBecause why verification was incomplete, which makes zero counts inconclusive; empty if it was complete
+ * @param incompleteBecause the reasons why verification was incomplete, or an empty list. If verification was incomplete, a count of zero
+ *     does not prove that there was no anomaly
  */
 public record PassageReport(
         long acknowledged,

@@ -9,11 +9,11 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The results of one phase of a workload, which lasts from one call of {@link Workload#mark(String)} to the next.
  *
- * <p>A gap between acknowledgements that crosses a mark is clipped to this phase. {@link WorkloadReport#longestTimeWithoutAck()} measures
- * the full gaps.
+ * <p>If a period without acknowledgements spans several phases, this report includes only the part within this phase.
+ * {@link WorkloadReport#longestTimeWithoutAck()} measures the whole period.
  *
  * @param name the name given to {@link Workload#mark(String)}, or {@code "start"} for the time before the first mark
- * @param beganAfter how long after the start of the load the phase began
+ * @param beganAfter the time from the start of the workload to the start of the phase
  * @param length how long it lasted
  * @param acknowledged records acknowledged in the phase
  * @param longestTimeWithoutAckByPartition the longest time without an acknowledgement within the phase, for each partition

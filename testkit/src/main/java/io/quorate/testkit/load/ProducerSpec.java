@@ -9,7 +9,7 @@ import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
 /**
- * One producer of a {@link Workload}: its name, its settings, and how it uses transactions if it does.
+ * One producer of a {@link Workload}: its name, its configs and, if it is transactional, when it commits and aborts.
  *
  * <p>Immutable: configuration methods return a modified copy.
  */
@@ -54,8 +54,8 @@ public final class ProducerSpec {
      * Returns a producer with custom settings, for example {@code acks=1}. It is transactional if they include a {@code transactional.id}.
      *
      * @param name the producer's name in the report; unique within the workload
-     * @param settings the producer configs; others keep Kafka's defaults, except {@code max.block.ms} (5 seconds) and
-     *     {@code transaction.timeout.ms} (20 seconds), so that a workload can be stopped while its cluster is down
+     * @param settings the producer configs. By default, {@code max.block.ms} is 5 seconds and {@code transaction.timeout.ms} is 20 seconds,
+     *     so that a workload can be stopped while its cluster is down. All other configs have Kafka's defaults
      * @return the producer
      * @throws IllegalArgumentException if the settings include a serializer or {@code acks=0}, under which nothing is ever acknowledged
      */
@@ -69,7 +69,7 @@ public final class ProducerSpec {
      * @param key the producer config key
      * @param value its value
      * @return the changed producer
-     * @throws IllegalArgumentException as {@link #of(String, Map)}
+     * @throws IllegalArgumentException if {@link #of(String, Map)} would reject the setting
      */
     public ProducerSpec with(String key, Object value) {
         Map<String, Object> changed = new LinkedHashMap<>(settings);
@@ -119,7 +119,7 @@ public final class ProducerSpec {
         return shape;
     }
 
-    /** {@return the name and the kind; not the settings, which may hold secrets} */
+    /** {@return the producer's name and kind} The settings are omitted because they may contain secrets. */
     @Override
     public String toString() {
         return (isTransactional() ? "transactional producer " : "producer ") + name;

@@ -10,10 +10,10 @@ package io.quorate.testkit.load;
  * @param corrupt records with a wrong magic, length or checksum, or that were never sent. A corrupted record that was acknowledged also
  *     counts as lost, because the original is not in the log
  * @param abortedRead records of aborted transactions that a {@code read_committed} consumer received
- * @param rewritten offsets that held one record when they were read and another when they were read again: the log was
- *     truncated below what consumers had seen
+ * @param rewritten offsets at which a second read returned a different record than the first read. This means that log truncation removed
+ *     records that had already been consumed
  * @param commitRegressions how often the group's committed offset fell below an acknowledged commit, or disappeared. Resetting the group's
- *     offsets while the workload runs also counts
+ *     offsets while the workload runs is also reported as a regression
  */
 public record RecordFaults(
         long lost,

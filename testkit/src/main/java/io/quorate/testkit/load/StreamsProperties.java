@@ -28,10 +28,10 @@ public final class StreamsProperties {
      *
      * @param clientConfig the client connection configs: {@code bootstrap.servers} and any security settings
      * @param applicationId the {@code application.id}, which is also its group id
-     * @param brokers the number of brokers. Internal topics get that many replicas, up to 3, and tolerate the loss of one replica if they
-     *     have several
+     * @param brokers the number of brokers. Internal topics get that many replicas, up to 3. With two or more replicas, these topics remain
+     *     writable if one replica is lost
      * @param stateDirectory the state directory, which must be unique to each instance
-     * @return a new map, to which serdes and more can be added
+     * @return a new map, to which you can add serdes and other configs
      */
     public static Map<String, Object> exactlyOnce(
             Map<String, ?> clientConfig, String applicationId, int brokers, Path stateDirectory) {

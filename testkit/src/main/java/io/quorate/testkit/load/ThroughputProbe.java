@@ -64,8 +64,8 @@ public final class ThroughputProbe {
     }
 
     /**
-     * Sends the records and waits until all are acknowledged. A tenth as many are sent first, unmeasured, to warm up the client and the
-     * brokers.
+     * Sends the records and waits until all are acknowledged. Before the measurement starts, the probe sends 10% more records to warm up
+     * the client and the brokers.
      *
      * @return the measurement
      * @throws WorkloadException if a record is not acknowledged, which invalidates the measurement
@@ -163,7 +163,7 @@ public final class ThroughputProbe {
          *
          * @param key the producer config key
          * @param value its value
-         * @return this builder. If not set, Kafka's defaults
+         * @return this builder. Configs that you do not set have Kafka's defaults
          */
         public Builder producerSetting(String key, Object value) {
             config.put(key, value);

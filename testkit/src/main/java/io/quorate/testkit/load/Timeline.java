@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The timeline of a workload: each partition's acknowledgements and deliveries over time, their gaps, and the test's phase marks.
+ * The timeline of a {@link Workload}. For each partition, it shows when records were acknowledged and consumed, and the periods in which
+ * none were. It also shows where the test began a new phase by calling {@link Workload#mark(String)}.
  *
  * <p>Immutable.
  */
@@ -37,7 +38,7 @@ public final class Timeline {
 
     /**
      * Returns the timeline as text. Each partition has a row of bars whose height shows the acknowledgements per interval, with a dot where
-     * there were none. A letter above the rows indicates each mark.
+     * there were none. A letter above the rows indicates each call of {@link Workload#mark(String)}.
      *
      * @return multi-line text, at most about 130 characters wide
      */

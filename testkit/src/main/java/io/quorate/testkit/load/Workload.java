@@ -33,10 +33,11 @@ import org.apache.kafka.common.TopicPartition;
  * {@link #stop(Duration)} compares the records read with the records written, and reports lost, duplicated, reordered and corrupt records.
  * The workload survives any cluster fault: a client that cannot continue is replaced, and the report lists this as a failure.
  *
- * <p>The workload needs exclusive use of its topics and group. Records from other writers count as corrupt, or as foreign if they come from
- * another workload, and an offset reset counts as a commit regression. Records written before the start are ignored. Partitions added later
- * are listed in the report, but neither written nor verified. Every record has a unique key, so topics may be compacted. Records that
- * retention deletes before they are read count as lost.
+ * <p>The workload needs exclusive use of its topics and group. Records from another workload are reported as
+ * {@linkplain RecordCounts#foreign() foreign}. Records from any other producer are reported as corrupt. A reset of the group's offsets is
+ * reported as a {@linkplain RecordFaults#commitRegressions() commit regression}. Records written before the start are ignored. Partitions
+ * added later are listed in the report, but neither written nor verified. Every record has a unique key, so topics may be compacted.
+ * Records that retention deletes before they are read are reported as lost.
  *
  * <pre>{@code
  * try (Workload workload = Workload.builder(Map.of("bootstrap.servers", servers))
@@ -52,7 +53,7 @@ import org.apache.kafka.common.TopicPartition;
  * }
  * }</pre>
  *
- * <p>Thread-safe. Changes the cluster only by its records and its group's offsets.
+ * <p>Thread-safe. The workload only writes records and commits its group's offsets. It changes nothing else in the cluster.
  */
 public final class Workload implements AutoCloseable {
     private static final String FIRST_PHASE = "start";
@@ -185,9 +186,10 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Begins a phase, which ends with the next mark or the end of the load. The report has figures for each.
+     * Begins a named phase, which lasts until this method is called again or the workload stops. The report has a {@link PhaseReport} for
+     * each phase.
      *
-     * @param phase its name, for example what is about to be done to the cluster
+     * @param phase the name of the phase, for example {@code "kill broker 2"}
      * @throws IllegalArgumentException if there is a phase of that name already
      * @throws IllegalStateException if the load has stopped
      */
@@ -195,7 +197,7 @@ public final class Workload implements AutoCloseable {
         context.mark(phase);
     }
 
-    /** {@return the partitions that it writes to} */
+    /** {@return the partitions that the workload writes to} */
     public List<TopicPartition> partitions() {
         return context.history().partitions().stream()
                 .map(PartitionHistory::partition)
@@ -254,11 +256,11 @@ public final class Workload implements AutoCloseable {
     /**
      * Stops the producers, lets the group read to the end, and verifies the records. Blocks until done.
      *
-     * @param drain how long the producers may take to complete their pending sends and, after that, how long the group may take to read to
+     * @param drain how long the producers may take to complete their pending sends. The group then gets the same amount of time to read to
      *     the end of every partition. Records not read by then are {@link WorkloadReport#unverified() unverified}
      * @return the report
      * @throws IllegalStateException if the workload was stopped or closed before
-     * @throws WorkloadException if the thread is interrupted while it waits; the threads are told to end
+     * @throws WorkloadException if the thread is interrupted while it waits. The workload's threads are still signaled to stop
      */
     public synchronized WorkloadReport stop(Duration drain) {
         if (ended) {
@@ -298,12 +300,13 @@ public final class Workload implements AutoCloseable {
 
     /**
      * Verifies that an application copied each record of this stopped workload, intact and exactly once, to any partition of another topic.
-     * The application can be a Kafka Streams application with {@link StreamsProperties}, or any other that uses a consumer group, and must
-     * be running or have finished. It must preserve the bytes of each value; otherwise use {@code DeliveryCheck}.
+     * The application can be a Kafka Streams application with {@link StreamsProperties}, or any other application that uses a consumer
+     * group. It must be running or have finished, and it must copy each value unchanged. For an application that transforms values, use
+     * {@code DeliveryCheck}.
      *
      * @param applicationId the application's group id, whose committed offsets indicate its progress
      * @param topic the output topic, which is read from the beginning with {@code read_committed}
-     * @param atMost how long the application and the reader may take to finish
+     * @param atMost the maximum time for the application to finish copying and for this method to read the output topic
      * @return the report
      * @throws IllegalStateException if the workload is still running, so that not all outcomes are known
      * @throws WorkloadException if the topic cannot be read, or the thread is interrupted

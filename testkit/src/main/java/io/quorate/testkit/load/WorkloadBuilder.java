@@ -84,7 +84,8 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets the consumer group. Its committed offsets for the topics are set to the end offsets, so it must have no other members.
+     * Sets the consumer group. When the workload starts, it resets the group's offsets to the end of the topics. The group must therefore
+     * have no other members.
      *
      * @param id the {@code group.id}
      * @param size how many members; at least 1
@@ -107,7 +108,7 @@ public final class WorkloadBuilder {
      *
      * @param key the consumer config key
      * @param value its value
-     * @return this builder. If not set, Kafka's defaults, except {@code isolation.level=read_committed}
+     * @return this builder. Configs that you do not set have Kafka's defaults, except for {@code isolation.level=read_committed}
      * @throws IllegalArgumentException if the workload must set this key itself
      */
     public WorkloadBuilder groupSetting(String key, Object value) {
@@ -121,7 +122,8 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets the rate of each producer. A delayed producer catches up, and its records count as sent at their scheduled time.
+     * Sets the rate of each producer. A producer that falls behind this rate sends faster until it has caught up. Latency is measured from
+     * the time at which a record was scheduled to be sent.
      *
      * @param records records per second per producer, from 1 to 1,000,000
      * @return this builder. If not set, 200
@@ -158,7 +160,7 @@ public final class WorkloadBuilder {
     /**
      * Sets the size of each record's value.
      *
-     * @param bytes from 36, the size of the header, to 16 MiB
+     * @param bytes from 36 bytes to 16 MiB. Each value starts with a 36-byte header that the workload needs
      * @return this builder. If not set, 100
      * @throws IllegalArgumentException if the value is out of its range
      */
@@ -172,8 +174,8 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Limits the total number of records, and thus memory use: about 17 bytes per record, or twice that while the history grows. A workload
-     * that reaches the limit stops sending, and its report is incomplete.
+     * Limits the total number of records, and thus memory use. The workload needs about 17 bytes per record, and temporarily twice as much
+     * while it enlarges its buffers. A workload that reaches the limit stops sending, and its report is incomplete.
      *
      * @param records the maximum number of records; at least 1
      * @return this builder. If not set, 4,000,000
@@ -211,7 +213,7 @@ public final class WorkloadBuilder {
 
     /**
      * Starts the workload. It commits the topics' end offsets for the group, starts the threads, and waits until every producer has had a
-     * record acknowledged and every partition has had a record acknowledged and consumed.
+     * record acknowledged. It also waits until every partition has had a record acknowledged and consumed.
      *
      * @return the running workload
      * @throws IllegalStateException if there is no topic or no producer

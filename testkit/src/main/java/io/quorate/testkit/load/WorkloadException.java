@@ -3,7 +3,10 @@ package io.quorate.testkit.load;
 
 import org.jspecify.annotations.Nullable;
 
-/** A workload or a delivery check could not run, or a workload's report is not clean. */
+/**
+ * Thrown when a {@link Workload} or a delivery check cannot run. {@link WorkloadReport#throwIfNotClean()} also throws this exception if the
+ * report is incomplete or contains an anomaly.
+ */
 public class WorkloadException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -14,8 +14,8 @@ import org.apache.kafka.common.TopicPartition;
  * The result of a {@link Workload}: which acknowledged records were lost, duplicated, reordered or corrupted, and the availability and
  * latency that clients saw. {@link RecordCounts} and {@link RecordFaults} define each count.
  *
- * <p>Immutable. If a report is not {@link #isComplete() complete}, its zero counts are inconclusive, and {@link #isClean()} and
- * {@link #lostNothing()} return false.
+ * <p>Immutable. If a report is not {@link #isComplete() complete}, a count of zero does not prove that there was no anomaly. For such a
+ * report, {@link #isClean()} and {@link #lostNothing()} return false.
  */
 public final class WorkloadReport {
     private final Duration duration;
@@ -49,10 +49,11 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns whether everything that was acknowledged could be checked: every producer had records acknowledged, no thread of the workload
-     * ended early, the record limit was not reached, and the group read every partition to its end.
+     * Returns whether all acknowledged records could be verified. Every producer must have had records acknowledged, and the group must
+     * have read every partition to its end. The report is also incomplete if a workload thread ended early, or if the workload reached
+     * {@link WorkloadBuilder#maxRecords}.
      *
-     * @return false if verification was incomplete, which makes zero counts inconclusive
+     * @return false if verification was incomplete, in which case a count of zero does not prove that there was no anomaly
      */
     public boolean isComplete() {
         return incomplete.isEmpty();
@@ -102,65 +103,37 @@ public final class WorkloadReport {
         return faults;
     }
 
-    /**
-     * Returns the number of acknowledged records.
-     *
-     * @return as {@link RecordCounts#acknowledged()}
-     */
+    /** {@return the number of acknowledged records} See {@link RecordCounts#acknowledged()}. */
     public long acknowledged() {
         return counts.acknowledged();
     }
 
-    /**
-     * Returns the number of records without a known outcome.
-     *
-     * @return as {@link RecordCounts#unacknowledged()}
-     */
+    /** {@return the number of records without a known outcome} See {@link RecordCounts#unacknowledged()}. */
     public long unacknowledged() {
         return counts.unacknowledged();
     }
 
-    /**
-     * Returns the number of acknowledged records that could not be verified.
-     *
-     * @return as {@link RecordCounts#unverified()}
-     */
+    /** {@return the number of acknowledged records that could not be verified} See {@link RecordCounts#unverified()}. */
     public long unverified() {
         return counts.unverified();
     }
 
-    /**
-     * Returns the number of lost records.
-     *
-     * @return as {@link RecordFaults#lost()}
-     */
+    /** {@return the number of lost records} See {@link RecordFaults#lost()}. */
     public long lost() {
         return faults.lost();
     }
 
-    /**
-     * Returns the number of duplicates.
-     *
-     * @return as {@link RecordFaults#duplicated()}
-     */
+    /** {@return the number of duplicates} See {@link RecordFaults#duplicated()}. */
     public long duplicated() {
         return faults.duplicated();
     }
 
-    /**
-     * Returns the number of reordered records.
-     *
-     * @return as {@link RecordFaults#reordered()}
-     */
+    /** {@return the number of reordered records} See {@link RecordFaults#reordered()}. */
     public long reordered() {
         return faults.reordered();
     }
 
-    /**
-     * Returns the number of corrupt records.
-     *
-     * @return as {@link RecordFaults#corrupt()}
-     */
+    /** {@return the number of corrupt records} See {@link RecordFaults#corrupt()}. */
     public long corrupt() {
         return faults.corrupt();
     }
@@ -174,11 +147,7 @@ public final class WorkloadReport {
         return faults.abortedRead();
     }
 
-    /**
-     * Returns how often committed offsets of the group moved backwards.
-     *
-     * @return as {@link RecordFaults#commitRegressions()}
-     */
+    /** {@return how often committed offsets of the group moved backwards} See {@link RecordFaults#commitRegressions()}. */
     public long commitRegressions() {
         return faults.commitRegressions();
     }
@@ -284,8 +253,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the latency from a record's scheduled send time to its acknowledgement or, in a transaction, to the acknowledgement of the
-     * commit. Delays caused by an outage count in full.
+     * Returns the latency from a record's scheduled send time to its acknowledgement. For a transactional record, the latency ends when the
+     * commit is acknowledged. If an outage delays the send, the latency includes the whole delay.
      *
      * @return the percentiles
      */
@@ -330,11 +299,7 @@ public final class WorkloadReport {
         return ReportText.of(this);
     }
 
-    /**
-     * Returns the summary.
-     *
-     * @return as {@link #summary()}
-     */
+    /** {@return the same text as {@link #summary()}} */
     @Override
     public String toString() {
         return summary() + (isComplete() ? "" : " (incomplete)");

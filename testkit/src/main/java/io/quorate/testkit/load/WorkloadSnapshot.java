@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param acknowledged records acknowledged so far
  * @param read offsets that the group has read so far
  * @param lag the group's lag in records, as last reported to its members by the brokers
- * @param failures calls of producers and members that have failed so far
+ * @param failures the number of producer and consumer calls that have failed so far
  * @param sinceLastAck for each partition the time since its last acknowledgement; zero once the load has stopped
  */
 public record WorkloadSnapshot(
@@ -35,7 +35,7 @@ public record WorkloadSnapshot(
     }
 
     /**
-     * Returns the time since the last acknowledgement of the partition that has waited longest.
+     * Returns the longest time that any partition has currently gone without an acknowledgement.
      *
      * @return the longest of {@link #sinceLastAck()}
      */

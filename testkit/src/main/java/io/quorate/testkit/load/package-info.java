@@ -1,7 +1,7 @@
 /**
- * A workload that verifies a cluster's delivery guarantees: producers that write numbered, checksummed records, a consumer group that reads
- * them back, and a verifier that reports which of the acknowledged records were lost, duplicated, reordered or damaged, and how long each
- * partition went without an acknowledgement.
+ * A workload that verifies a cluster's delivery guarantees. Producers write numbered, checksummed records, and a consumer group reads them
+ * back. The report shows which acknowledged records were lost, duplicated, reordered or damaged. It also shows how long each partition went
+ * without an acknowledgement.
  *
  * <p>Internally, the clients record events as primitives ({@code LoadHistory}), and a side-effect-free {@code Judge} turns that history
  * into the counts of a {@link io.quorate.testkit.load.WorkloadReport}. The workload uses only Kafka's public clients, so it works with any

@@ -10,11 +10,7 @@ import java.time.Instant;
  * <p>Thread-safe.
  */
 public interface Time {
-    /**
-     * Returns the wall-clock time.
-     *
-     * @return the current instant
-     */
+    /** {@return the current wall-clock time} */
     Instant now();
 
     /**

@@ -35,7 +35,7 @@ public final class RollingRestart {
      * @return the run, which continues in a background thread
      * @throws IllegalArgumentException if the request has a target release
      * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is not finished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution start(UpgradeSurvey survey, UpgradeRequest request) {
         if (request.target().isPresent()) {

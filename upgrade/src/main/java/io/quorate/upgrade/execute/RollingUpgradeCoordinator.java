@@ -40,15 +40,16 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <ol>
- * <li>{@link #start} restarts the nodes, one group (wave) at a time. A node is stopped only when several consecutive polls agree that it is
- *     safe and the previous node has rejoined every ISR. This part can be rolled back.
+ *   <li>{@link #start} restarts the nodes, one wave at a time. A wave is a group of nodes that restart together. Before a node is stopped,
+ *       several consecutive polls of the cluster must show that stopping it is safe. The previous node must also have rejoined every ISR.
+ *       The restarts can be rolled back.
  *   <li>{@link #finalizeUpgrade} is a separate call, because it may be irreversible.
  *   <li>{@link #rollBack} restores the previous release and settings, as long as that is possible.
  * </ol>
  *
- * <p>Every step is journaled before it is taken. After a crash the same call with the same plan and journal resumes the run. A second
- * coordinator for the same cluster is refused. A coordinator whose journal was taken over by another coordinator can no longer change a
- * node.
+ * <p>Every step is recorded in the {@link UpgradeJournal} before it is taken. After a crash the same call with the same plan and journal
+ * resumes the run. A second coordinator for the same cluster is refused. If another coordinator takes over the journal, the previous
+ * coordinator can no longer change any node.
  *
  * <p>Thread-safe. The caller owns {@code Admin}, which must be able to reach the cluster while any one node is down.
  */
@@ -100,12 +101,13 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Starts or resumes the restarts, which can be rolled back. If the plan has nothing to finalize, the restarts complete the plan.
+     * Starts or resumes the restarts, which can be rolled back. If the plan has nothing to finalize, the run is finished after the
+     * restarts.
      *
-     * @param plan the plan to run; after a crash, the same plan or a new one for the same request
+     * @param plan the plan to run. After a crash, pass the same plan or a new plan for the same request
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution start(UpgradePlan plan) {
         return begin(plan, Mode.ROLL);
@@ -113,12 +115,12 @@ public final class RollingUpgradeCoordinator {
 
     /**
      * Starts or resumes the finalization, which may be irreversible. It first verifies that every node runs the target release. With KRaft
-     * it then raises the feature levels one by one; with ZooKeeper it restarts the brokers without {@code inter.broker.protocol.version}.
+     * it then raises the feature levels one by one. With ZooKeeper it restarts the brokers without {@code inter.broker.protocol.version}.
      *
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if there is nothing to finalize or the restarts are not finished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution finalizeUpgrade(UpgradePlan plan) {
         return begin(plan, Mode.FINALIZE);
@@ -130,7 +132,7 @@ public final class RollingUpgradeCoordinator {
      * @param plan the plan to roll back
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if no rollback is possible; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution rollBack(UpgradePlan plan) {
         return begin(plan, Mode.ROLL_BACK);
@@ -160,7 +162,7 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Abandons the unfinished run, so that the journal accepts another plan. The journal keeps its fencing token. No node is changed or
+     * Abandons the unfinished run, so that another plan can be started. The journal's fencing token is not reset. No node is changed or
      * started.
      *
      * @param reason the reason to record in the journal
@@ -235,9 +237,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min. Time in which the cluster
-         * cannot be read is counted separately; if that time reaches this limit, the run ends as {@code BLOCKED} and does not revert the
-         * node.
+         * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min. The same limit applies
+         * separately to the time during which the cluster's state cannot be read. If the state is unreadable for that long, the run ends as
+         * {@code BLOCKED} and does not revert the node's update.
          *
          * @param value a positive duration
          * @return this builder
@@ -248,7 +250,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long to wait until the next node may be stopped. The default is 30 min. After that, the run ends as {@code BLOCKED}.
+         * Sets how long to wait for the cluster to reach a state in which the next node can be stopped safely. The default is 30 min. After
+         * that, the run ends as {@code BLOCKED}.
          *
          * @param value a positive duration
          * @return this builder
@@ -282,9 +285,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how often to poll the cluster, and how many consecutive polls must agree before a node is stopped or counts as rejoined. By
-         * default, three polls must agree. They are 0.1 s apart on a healthy cluster, and up to 2 s apart during a long wait or after a
-         * problem.
+         * Sets how often to poll the cluster, and how many consecutive polls must agree before a node is stopped or is considered to have
+         * rejoined. By default, three polls must agree. They are 0.1 s apart on a healthy cluster, and up to 2 s apart during a long wait
+         * or after a problem.
          *
          * @param interval the time between polls; positive
          * @param agreeing the number of consecutive polls that must agree; at least 1
@@ -326,7 +329,8 @@ public final class RollingUpgradeCoordinator {
         /**
          * Sets how long the first node of each role runs before the others are restarted. By default, a restart or an upgrade to a patch
          * release does not wait. For any other version change, the run waits up to 1 min for records to be written to the restarted node.
-         * After a protocol change, it waits for 1 min.
+         * After a change of the inter-broker protocol, or a step of a migration between ZooKeeper and KRaft, the run waits for the full
+         * minute.
          *
          * @param value zero or a positive duration
          * @return this builder
@@ -362,8 +366,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a rollback that lowers a feature level waits for new metadata snapshots before it installs the previous release.
-         * The default is 3 h. This limit applies only if the lifecycle reports snapshots.
+         * Sets how long a rollback waits for new metadata snapshots. The default is 3 h. After a rollback has lowered a feature level, it
+         * needs new snapshots before it can install the previous release. This limit applies only if
+         * {@link BrokerLifecycle#latestMetadataSnapshot} reports snapshots.
          *
          * @param value a positive duration
          * @return this builder
@@ -374,8 +379,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets a fixed wait for metadata snapshots, used if the lifecycle does not report them. If not set, a rollback that lowers a
-         * feature level ends as {@code BLOCKED} with such a lifecycle.
+         * Sets a fixed time to wait for new metadata snapshots after a rollback has lowered a feature level. This wait is used only if
+         * {@link BrokerLifecycle#latestMetadataSnapshot} does not report snapshots. If the wait is needed and you have not set it, the
+         * rollback ends as {@code BLOCKED}.
          *
          * @param value longer than {@code metadata.log.max.snapshot.interval.ms}
          * @return this builder

@@ -104,12 +104,12 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Detaches from an unfinished run, so nodes may be left down. Starting the same plan again with the same journal starts those nodes and
-     * resumes the run. Does nothing if the run has ended.
+     * Stops executing an unfinished run without completing the restarts in progress, so nodes may be left down. Starting the same plan
+     * again with the same journal starts those nodes and resumes the run. Does nothing if the run has ended.
      *
-     * <p>This method waits until the run has finished its current call to Kafka or to the lifecycle, and has released the journal. After 2
-     * minutes, it logs a warning and returns anyway. It does not wait if it is called from the run's own listener or lifecycle, or on an
-     * interrupted thread.
+     * <p>This method waits until the run has finished its current call to Kafka or to the
+     * {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, and has released ownership of the journal. After 2 minutes, it logs a warning
+     * and returns anyway. It does not wait if it is called from the run's own listener or lifecycle, or on an interrupted thread.
      */
     @Override
     public void close() {

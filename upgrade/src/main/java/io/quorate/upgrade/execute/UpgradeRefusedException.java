@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Thrown when an upgrade, its finalization or its rollback is refused. Nothing was changed, with one exception: if a call lacks the secrets
- * of an unfinished run, it first starts the nodes that the run had stopped. A node whose update was interrupted or has failed stays down.
- * {@link #reasons()} says which nodes were started and which stay down.
+ * Thrown when an upgrade, its finalization or its rollback is refused. Normally, nothing was changed.
+ *
+ * <p>There is one exception. To resume a run whose config change sets secrets, such as passwords, the caller must supply those secrets
+ * again. If a secret is missing, the nodes that the run had stopped are started before this exception is thrown. A node whose update was
+ * interrupted or has failed stays down. {@link #reasons()} says which nodes were started and which stay down.
  */
 public final class UpgradeRefusedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
@@ -33,7 +35,7 @@ public final class UpgradeRefusedException extends KafkaOperationException {
         this.reasons = new ArrayList<>(reasons);
     }
 
-    /** {@return the reasons for the refusal, each one or more sentences} */
+    /** {@return the reasons for the refusal} Each reason consists of one or more sentences. */
     public List<String> reasons() {
         return List.copyOf(reasons);
     }

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The latest upgrade, restart or migration of a cluster, as its journal records it. Immutable. */
+/**
+ * The status of a cluster's latest run, as recorded in the {@linkplain io.quorate.upgrade.journal.UpgradeJournal journal}. A run is an
+ * upgrade, a restart or a migration. Immutable.
+ */
 public final class UpgradeStatus {
     private final String runId;
     private final String plan;
@@ -62,19 +65,19 @@ public final class UpgradeStatus {
         return runId;
     }
 
-    /** {@return the cluster, target, nodes and config change of the run's plan, as the journal stores them, without secrets} */
+    /** {@return the journal's summary of the plan} It names the cluster, target, nodes and config change, and contains no secrets. */
     public String plan() {
         return plan;
     }
 
-    /** {@return the phase of the latest call: {@code ROLLING}, {@code FINALIZING} or {@code ROLLING_BACK}} */
+    /** {@return the phase that was most recently started or resumed: {@code ROLLING}, {@code FINALIZING} or {@code ROLLING_BACK}} */
     public RunPhase phase() {
         return phase;
     }
 
     /**
-     * {@return the outcome of the latest call, which is {@code ABORTED} for an abandoned run; empty if the call is still running or its
-     * process died}
+     * {@return the outcome of the {@linkplain #phase() latest phase}} The result is empty if that phase is still running, or if the process
+     * that ran it died. The outcome of an abandoned run is {@code ABORTED}.
      */
     public Optional<Outcome> outcome() {
         return outcome;
@@ -91,8 +94,8 @@ public final class UpgradeStatus {
     }
 
     /**
-     * {@return human-readable text that lists the reasons why the run stopped, the state of the {@link #interruptedNodes()}, and the calls
-     * that continue the run}
+     * {@return human-readable text that lists the reasons why the run stopped, the state of the {@link #interruptedNodes()}, and the
+     * methods that you can call to continue the run}
      */
     public String describe() {
         return text;

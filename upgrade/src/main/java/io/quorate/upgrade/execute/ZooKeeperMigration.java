@@ -86,7 +86,7 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Observes the cluster, and plans the migration for the observer's request. Changes nothing.
+     * Observes the cluster, and plans the migration for the request that this instance was created with. Changes nothing.
      *
      * @return the plan; if it must not be started, {@link MigrationPlan#describe()} says why
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -97,13 +97,14 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Starts or resumes the part that can be rolled back. It ends when every broker is in KRaft mode, and the controllers still write all
-     * metadata to ZooKeeper. Releases and settings are checked again, and the controllers get the brokers' current settings.
+     * Starts or resumes the part that can be rolled back. This part ends when every broker is in KRaft mode. At that point, the controllers
+     * still write all metadata to ZooKeeper. The run checks the nodes' releases and settings again, and configures the controllers from the
+     * brokers' current settings.
      *
-     * @param plan the plan to run; after a crash, the same or a new one
+     * @param plan the plan to run. After a crash, pass the same plan or a new plan
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution start(MigrationPlan plan) {
         return begin(plan, Mode.ROLL);
@@ -116,21 +117,21 @@ public final class ZooKeeperMigration {
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if another run is unfinished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution finalizeMigration(MigrationPlan plan) {
         return begin(plan, Mode.FINALIZE);
     }
 
     /**
-     * Starts or resumes the rollback to ZooKeeper, with the brokers that the cluster has now. It removes the controllers, so a later
-     * migration begins from scratch. If the quorum is down, its controllers are started first. While the cluster has no controller, an
-     * abort or a pause is deferred.
+     * Starts or resumes the rollback to ZooKeeper. The rollback applies to the brokers that are currently in the cluster. It removes the
+     * KRaft controllers, so a later migration begins from scratch. If the quorum is down, its controllers are started first. If you request
+     * an abort or a pause while the cluster has no controller, the request takes effect once there is a controller again.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if the migration is finalized, or another run is unfinished; nothing was changed
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution rollBack(MigrationPlan plan) {
         return begin(plan, Mode.ROLL_BACK);
@@ -165,12 +166,12 @@ public final class ZooKeeperMigration {
      * @param target the release to upgrade to
      * @param proceed called before each part, with the plan of that part. If it returns {@code false}, this method returns without running
      *     the part. It is also called before a part is resumed, in which case the plan may show a node that is down
-     * @param timeout how long each run may take; a part has two runs, its start and its finalization
+     * @param timeout how long each run may take. Each part has two runs: its start and its finalization
      * @return how each run ended, in order. The last outcome is {@link Outcome#FINISHED} unless that run was blocked. The list is empty if
      *     an earlier call has reached the target
-     * @throws IllegalArgumentException if the target supports ZooKeeper
+     * @throws IllegalArgumentException if the target is older than Kafka 4.0
      * @throws UpgradeRefusedException if the next part cannot start; that part changed nothing
-     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator holds the journal
+     * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      * @throws StillRunningException if a run exceeds the timeout; the run continues
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; a run continues
      */

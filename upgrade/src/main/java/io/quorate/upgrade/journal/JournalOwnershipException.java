@@ -4,7 +4,10 @@ package io.quorate.upgrade.journal;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when another coordinator owns the cluster's journal. Nothing was written, and the caller must not modify the cluster. */
+/**
+ * Thrown when another upgrade coordinator owns the cluster's {@link UpgradeJournal}. Nothing was written, and the caller must not modify
+ * the cluster.
+ */
 public final class JournalOwnershipException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

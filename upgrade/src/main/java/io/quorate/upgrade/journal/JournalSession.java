@@ -3,7 +3,10 @@ package io.quorate.upgrade.journal;
 
 import java.util.List;
 
-/** An open journal of one cluster. Only its owner can write to it. Thread-safe. */
+/**
+ * An open {@link UpgradeJournal} of one cluster. The upgrade coordinator that opened the session owns the journal, and only the owner can
+ * write to the journal. Thread-safe.
+ */
 public interface JournalSession extends AutoCloseable {
     /**
      * Returns the owner's fencing token.
@@ -21,7 +24,7 @@ public interface JournalSession extends AutoCloseable {
     List<UpgradeRecord> read();
 
     /**
-     * Appends a record, which is durable when this method returns. The write is atomic, even if it throws or the process dies.
+     * Appends a record, which is durable when this method returns. The write is atomic, even if this method throws or the process dies.
      *
      * @param record the record to append
      * @throws JournalOwnershipException if another coordinator has taken ownership; the caller must make no further changes

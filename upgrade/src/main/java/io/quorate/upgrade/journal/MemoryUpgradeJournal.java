@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A journal in memory, for tests: an upgrade cannot be continued by another process.
+ * An in-memory {@link UpgradeJournal} for tests. Another process cannot resume an upgrade that uses this journal.
  *
  * <p>Thread-safe. Opening a cluster's journal fails while it has another owner.
  */

@@ -4,8 +4,8 @@ package io.quorate.upgrade.journal;
 import java.util.List;
 
 /**
- * Stores the state that an upgrade needs to resume after a crash. It must not be stored in the cluster being upgraded. One coordinator at a
- * time owns the journal of a cluster.
+ * Stores the state that an upgrade needs to resume after a crash. The journal must not be stored in the cluster being upgraded. One
+ * {@linkplain io.quorate.upgrade.execute.RollingUpgradeCoordinator coordinator} at a time owns the journal of a cluster.
  *
  * <p>{@link FileUpgradeJournal} is a built-in implementation. Custom ones must honor each method's contract and be thread-safe.
  */
@@ -26,7 +26,7 @@ public interface UpgradeJournal {
      *
      * @param clusterId the cluster id
      * @return the records in the order in which they were written
-     * @throws JournalOwnershipException if it is not overridden and a coordinator owns the journal
+     * @throws JournalOwnershipException if this method is not overridden and a coordinator owns the journal
      * @throws JournalException if the records cannot be read
      */
     default List<UpgradeRecord> read(String clusterId) {

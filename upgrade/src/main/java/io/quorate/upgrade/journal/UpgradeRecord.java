@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * A journal entry. Only the coordinator interprets its values; a journal stores them unchanged.
+ * An entry in an {@link UpgradeJournal}. Only the upgrade coordinator interprets the values. A journal stores them unchanged.
  *
  * @param at when it was written
  * @param kind the record type

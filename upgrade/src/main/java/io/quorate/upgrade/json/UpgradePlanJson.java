@@ -21,9 +21,9 @@ import java.util.Map;
 /**
  * Serializes upgrade plans to and from UTF-8 JSON. The same plan always produces the same bytes. Streams are not closed.
  *
- * <p>The JSON holds everything except the secrets of a config change, which {@link #read(InputStream, Map)} takes from the caller. An
- * edited plan fails its checksums and is rejected; reformatting is allowed. A run checks the preconditions of a saved plan again before it
- * stops the first node.
+ * <p>The JSON contains the whole plan except for secret config values, such as passwords. Pass those values to {@link #read(InputStream,
+ * Map)}. You may reformat the JSON. If you edit its content, the checksums no longer match and the plan is rejected. A run checks the
+ * preconditions of a saved plan again before it stops the first node.
  */
 public final class UpgradePlanJson {
     /** Rises when a reader of the older form could not read the newer one. */
@@ -55,8 +55,8 @@ public final class UpgradePlanJson {
     }
 
     /**
-     * Reads a plan. The JSON holds no secrets, so a plan whose config change sets secrets can be described, finalized and rolled back, but
-     * not started.
+     * Reads a plan. The JSON contains no secrets. If the plan's config change sets secrets, the returned plan can be described, finalized
+     * and rolled back, but cannot be started. To start such a plan, use {@link #read(InputStream, Map)}.
      *
      * @param in a stream that contains one JSON document
      * @return the plan

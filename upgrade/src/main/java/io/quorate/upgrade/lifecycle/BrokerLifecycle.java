@@ -15,21 +15,23 @@ import java.util.Set;
  * Stops, updates and starts the nodes of a cluster, which Kafka's API cannot do. Use {@link CommandLifecycle} or {@code
  * KubernetesLifecycle}, or implement it for your platform.
  *
- * <p>Every method must be idempotent, because a call may be repeated after a crash. No method decides whether an action is safe; the
- * coordinator does that first. Methods that change a node must reject a {@link Fence} whose token is lower than a token that they have
- * already seen ({@link FenceGuard} does this within one process).
+ * <p>Every method must be idempotent, because a call may be repeated after a crash. No method decides whether an action is safe. The
+ * {@linkplain io.quorate.upgrade.execute.RollingUpgradeCoordinator coordinator} checks safety before it calls the method. Methods that
+ * change a node must reject a {@link Fence} whose token is lower than a token that they have already seen. {@link FenceGuard} implements
+ * this check within one process.
  *
- * <p>The default methods are optional. By default, read methods report their value as unavailable; each documents what the coordinator does
- * without the value.
+ * <p>The default methods are optional. A method that returns {@link Observed} can report its value as {@linkplain Observed#unavailable
+ * unavailable}, and most of these methods do so by default. Each method documents how the coordinator behaves without the value.
  *
- * <p>Implementations must be thread-safe: the nodes of a wave are handled concurrently, and a call must not block calls for other nodes.
+ * <p>Implementations must be thread-safe, because the coordinator may restart several nodes concurrently. A call for one node must not
+ * block calls for other nodes.
  */
 public interface BrokerLifecycle {
     /**
      * Returns the state of a node's process and its release. Changes nothing.
      *
      * @param nodeId the node id
-     * @return the status; {@code UNKNOWN}, rather than a guess or an exception, if the node is unreachable
+     * @return the status. If the node is unreachable, return {@code UNKNOWN}. Do not guess the state or throw an exception
      * @throws IllegalArgumentException if there is no such node
      */
     NodeStatus status(int nodeId);
@@ -47,8 +49,8 @@ public interface BrokerLifecycle {
     void stop(Fence fence, int nodeId, StopRequest request);
 
     /**
-     * Installs a release for the node's next start. With {@link SwapOrder#STOP_INSTALL_START} the node is stopped first. Does not affect
-     * the process, the log directories or the configuration. Does nothing if that release is installed.
+     * Installs a release for the node's next start. With {@link SwapOrder#STOP_INSTALL_START} the coordinator stops the node before this
+     * call. This method does not affect the process, the log directories or the configuration. Does nothing if that release is installed.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -91,12 +93,12 @@ public interface BrokerLifecycle {
 
     /**
      * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing. If a
-     * controller's storage is empty, return a gap of kind {@code FAILED}, so that the rollback of a migration does not start that
-     * controller.
+     * controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} of kind {@code FAILED}. The rollback of a
+     * migration then does not start that controller.
      *
      * @param nodeId the node id
-     * @return the id. If it is unavailable, a run notices that the hosts belong to another cluster only after it has stopped the first
-     *     node. The run then starts that node again
+     * @return the id. If the id is unavailable, the coordinator cannot verify in advance that this lifecycle manages the right cluster. It
+     *     detects a wrong cluster only after it has stopped the first node, and then starts that node again
      */
     default Observed<String> clusterId(int nodeId) {
         return notAvailable("cluster id of node " + nodeId);
@@ -107,8 +109,8 @@ public interface BrokerLifecycle {
      *
      * @param nodeId the node id
      * @param version the release
-     * @return the reason why the release cannot be installed, or empty if it can. If unavailable, the plan warns, and a missing release is
-     *     noticed only when the node is upgraded
+     * @return the reason why the release cannot be installed, or empty if it can. If the result is unavailable, the plan contains a
+     *     warning, and a missing release is noticed only when the node is upgraded
      */
     default Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
         return notAvailable("release " + version + " on node " + nodeId);
@@ -118,7 +120,7 @@ public interface BrokerLifecycle {
      * Checks the node's host for restrictions on restarts and config changes. Changes nothing.
      *
      * @param nodeId the node id
-     * @return the limits; by default none. If unavailable, the plan warns
+     * @return the limits; by default none. If the result is unavailable, the plan contains a warning
      */
     default Observed<HostLimits> hostLimits(int nodeId) {
         return Observed.present(HostLimits.NONE);
@@ -129,17 +131,19 @@ public interface BrokerLifecycle {
      *
      * @param nodeId the node id
      * @param version the release
-     * @return the problems found. If unavailable, the preflight applies its built-in rules to the configuration that the brokers report
+     * @return the problems found. If the result is unavailable, the preflight checks apply their built-in rules to the configuration that
+     *     the brokers report
      */
     default Observed<List<ConfigProblem>> validateConfig(int nodeId, KafkaVersion version) {
         return notAvailable("config validation of node " + nodeId + " for " + version);
     }
 
     /**
-     * Checks whether {@link #applyConfig} can give each node exactly its change. Changes nothing.
+     * Checks whether {@link #applyConfig} can apply the given changes so that each node gets its own change and no other. Changes nothing.
      *
      * @param changes the change of each node by id; the change is empty for a node that must keep its settings
-     * @return the reasons why the changes cannot be applied, each with a remedy. Any reason blocks the plan. By default, the list is empty
+     * @return the reasons why the changes cannot be applied, each with a remedy. If the list is not empty, the plan cannot be executed. By
+     *     default, the list is empty
      */
     default List<String> changeObstacles(Map<Integer, ConfigChange> changes) {
         return List.of();
@@ -151,8 +155,8 @@ public interface BrokerLifecycle {
      * from a snapshot that was taken after the downgrade.
      *
      * @param nodeId the node id
-     * @return the offset, or empty if the node has no snapshot. If unavailable, a rollback that lowers a feature level is blocked, unless
-     *     the coordinator has a {@code fixedSnapshotWait}
+     * @return the offset, or empty if the node has no snapshot. If the result is unavailable, a rollback that lowers a feature level is
+     *     blocked, unless the coordinator has a {@code fixedSnapshotWait}
      */
     default Observed<OptionalLong> latestMetadataSnapshot(int nodeId) {
         return notAvailable("latest metadata snapshot of node " + nodeId);
@@ -162,9 +166,9 @@ public interface BrokerLifecycle {
      * Returns the Java version for the node's next start.
      *
      * @param nodeId the node id
-     * @return the feature version, for example 17. If unavailable, preflight says that it was not checked (Kafka 4.0 needs Java 17). Return
-     *     a value together with a gap if you know only the Java version of the running process. If that version is too old, the plan warns
-     *     but is not blocked
+     * @return the feature version, for example 17. Kafka 4.0 needs Java 17. If the result is unavailable, the preflight checks report that
+     *     the Java version was not checked. If you know only the Java version of the running process, return that version in an
+     *     {@link Observed.Partial}. If a version returned in this way is too old, the plan contains a warning but can still be executed
      */
     default Observed<Integer> javaVersion(int nodeId) {
         return notAvailable("Java version of node " + nodeId);
@@ -176,7 +180,8 @@ public interface BrokerLifecycle {
      * @param nodeId the node id
      * @param objectName for example {@code kafka.server:type=KafkaServer,name=BrokerState}
      * @param attribute for example {@code Value}
-     * @return its value. If unavailable, log recovery extends the node timeout only if {@link #serverLog} shows progress
+     * @return the attribute's value. The coordinator uses metrics to detect log recovery, and then waits longer for the node to start. If
+     *     the value is unavailable, the coordinator waits longer only if {@link #serverLog} shows progress
      */
     default Observed<Double> metric(int nodeId, String objectName, String attribute) {
         return notAvailable(objectName + " of node " + nodeId);
@@ -188,8 +193,9 @@ public interface BrokerLifecycle {
      * @param nodeId the node id
      * @param pattern for example {@code kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*}
      * @param attribute for example {@code Count}
-     * @return the values by MBean name. If unavailable, clients that are too old for Kafka 4.0 are not detected, and the log recovery of a
-     *     KRaft broker extends the node timeout only if {@link #serverLog} shows progress
+     * @return the values by MBean name. If the result is unavailable, clients that are too old for Kafka 4.0 are not detected. In that
+     *     case, the coordinator also depends on {@link #serverLog} to follow a KRaft broker's log recovery. It extends the timeout for the
+     *     broker's start only if that log shows progress
      */
     default Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
         return notAvailable(pattern + " of node " + nodeId);
@@ -199,8 +205,8 @@ public interface BrokerLifecycle {
      * Returns where the node's controller listens.
      *
      * @param nodeId the node id
-     * @return the endpoint. If unavailable, the endpoint that the quorum reports is used; if there is none, the controller's release stays
-     *     unknown
+     * @return the endpoint. If the result is unavailable, the endpoint that the quorum reports is used. If the quorum reports no endpoint,
+     *     the controller's release stays unknown
      */
     default Observed<Endpoint> controllerEndpoint(int nodeId) {
         return notAvailable("controller endpoint of node " + nodeId);
@@ -210,7 +216,7 @@ public interface BrokerLifecycle {
      * Returns the ERROR and FATAL log lines of the current or most recent process, newest last.
      *
      * @param nodeId the node id
-     * @return at most 100 lines. If unavailable, errors that appear only in the log go unnoticed
+     * @return at most 100 lines. If the result is unavailable, errors that appear only in the log go unnoticed
      */
     default Observed<List<String>> loggedErrors(int nodeId) {
         return notAvailable("logged errors of node " + nodeId);
@@ -253,7 +259,8 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Deletes the metadata log of a controller, and the files that formatting created. Refuses nodes that hold partitions.
+     * Deletes the metadata log of a controller, and the files that formatting created. An implementation must refuse to wipe a node that
+     * stores topic partitions.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id; it must be stopped
@@ -292,13 +299,13 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns the settings whose text in the node's static configuration refers to a config provider. A broker reports only their
-     * resolved values. Changes nothing.
+     * Returns the config provider references in the node's static configuration. The coordinator cannot get these references from the
+     * broker, which reports only the resolved values. Changes nothing.
      *
      * @param nodeId the node id
      * @param keys the keys that a run is about to change
-     * @return the unresolved text of each given key that refers to a provider, or {@code [hidden]} if the text may also hold a secret. If
-     *     this is unavailable and the node has {@code config.providers}, a rollback restores the whole configuration that
+     * @return the unresolved text of each given key that refers to a provider, or {@code [hidden]} if the text may also contain a secret.
+     *     If the result is unavailable and the node has {@code config.providers}, a rollback restores the whole configuration that
      *     {@link #keepSettings} saved
      */
     default Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
