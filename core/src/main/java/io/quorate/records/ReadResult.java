@@ -58,19 +58,19 @@ public final class ReadResult<K, V> implements OperationResult {
     }
 
     /**
-     * {@return the offsets to resume from with {@link RecordQuery#fromOffsets}, by partition; unresponsive partitions are omitted unless
-     * the query has a start offset for them}
+     * {@return the offsets to resume from with {@link RecordQuery#fromOffsets}, by partition} A partition whose offsets could not be looked
+     * up is omitted, unless the query has a start offset for that partition.
      */
     public SortedMap<Integer, Long> nextOffsets() {
         return nextOffsets;
     }
 
-    /** {@return the number of offsets in the range that an open transaction blocked, by partition; these do not count as gaps} */
+    /** {@return how many requested offsets were not read because of an open transaction, by partition} They are not {@link #gaps()}. */
     public SortedMap<Integer, Long> heldBack() {
         return heldBack;
     }
 
-    /** {@return what could not be read, and why; limited to the first 1,000 gaps} */
+    /** {@return a {@link Gap} with the reason for each part of the topic that could not be read} Only the first 1,000 are listed. */
     public List<Gap> gaps() {
         return gaps;
     }

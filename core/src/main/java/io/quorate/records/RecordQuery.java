@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * RecordQuery.text("orders").from(Instant.parse("2026-03-01T08:00:00Z")).filter(order -> "4711".equals(order.key()))
  * }</pre>
  *
- * <p>Start bounds are inclusive, and end bounds are exclusive. If a query has both offset and time bounds, a record must satisfy both.
- * Immutable: each method returns a new query.
+ * <p>Start bounds are inclusive, and end bounds are exclusive. If a query has both offset and time bounds, a record must satisfy both. A
+ * <i>gap</i> is an entry in {@link ReadResult#gaps()} that describes records that could not be read. Immutable: each method returns a new
+ * query.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -83,7 +84,7 @@ public final class RecordQuery<K, V> {
         return with(next -> next.partitions = new TreeSet<>(partitions));
     }
 
-    /** {@return a query that starts at the oldest record; only {@link Records#follow} would otherwise start at the end} */
+    /** {@return a query that starts at the oldest record} This is the default for every read except {@link Records#follow}. */
     public RecordQuery<K, V> fromBeginning() {
         return with(next -> {
             next.fromBeginning = true;
@@ -166,8 +167,8 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Selects records with this timestamp or a later one. A record without a timestamp is reported as a gap. The read starts at the offset
-     * from the broker's timestamp lookup, which can skip such records if they are among older ones.
+     * Selects records with this timestamp or a later one. A record without a timestamp is reported as a gap. However, the broker's
+     * timestamp lookup determines where the read starts. Records without a timestamp before that offset are skipped and not reported.
      *
      * @param time the earliest timestamp
      * @return the new query
@@ -210,8 +211,8 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Stops and reports a gap after reading this many bytes of keys and values, selected or not. If not set, 1 GiB for
-     * {@link Records#last}, and no limit otherwise.
+     * Stops the read and reports a gap after this many bytes of keys and values. Records that are fetched but not selected also count
+     * towards the limit. By default, the limit is 1 GiB for {@link Records#last}, and other reads have no limit.
      *
      * @param bytes the limit in bytes; must be positive
      * @return the new query

@@ -37,19 +37,22 @@ import org.jspecify.annotations.Nullable;
  * <p>No method joins a group, commits an offset or creates a topic. Reading needs READ on the topic, and writing needs WRITE.
  *
  * <p>A read covers the records that exist when it starts. It either reads all of them, or throws an {@link OperationFailedException} that
- * holds the partial {@link ReadResult}; see {@link RecordQuery#allowPartial()}. A read gives up on a partition that is offline at the
- * start, or makes no progress for three call timeouts. A query that does not fit the topic's partitions causes an
- * {@code IllegalArgumentException}. A write returns its failures, so check its result. An interrupt ends any call with an
- * {@link OperationInterruptedException}.
+ * contains the partial {@link ReadResult}; see {@link RecordQuery#allowPartial()}. A read gives up on a partition that is offline at the
+ * start, or makes no progress for three call timeouts. A query that does not match the topic, for example because it names a partition that
+ * does not exist, causes an {@code IllegalArgumentException}. A write reports failures in its result instead of throwing, so check the
+ * result. An interrupt ends any call with an {@link OperationInterruptedException}.
  *
  * <p>Thread-safe. Each call opens its own consumer or producer and closes it, so send many records in one call.
  *
- * <p>A read reports each part that it could not read as a gap. The kind of the gap is {@code VANISHED} for a missing or recreated topic and
- * for records that retention or truncation removed, {@code UNREACHABLE} for an offline or stalled partition, {@code DENIED} for a missing
- * ACL, {@code FAILED} for a start beyond the end or an unreadable record, and {@code NOT_ASKED} at the scan limit. A corrupt batch is a
- * {@code FAILED} gap with its offsets. If a new leader cannot report its log end offset, the read ends at the last record that a consumer
- * can fetch, and {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless {@code fetch.max.bytes} is set.
- * {@code follow} notices new partitions within 5 s. If a copy is interrupted, the exception's message has the offsets at which to continue.
+ * <p>A read reports each part that it could not read as a {@linkplain ReadResult#gaps() gap}. The kind of the gap is {@code VANISHED} for a
+ * missing or recreated topic and for records that retention or truncation removed. It is {@code UNREACHABLE} for an offline or stalled
+ * partition, and {@code DENIED} for a missing ACL. It is {@code NOT_ASKED} if the read reached its {@link RecordQuery#scanLimit}. It is
+ * {@code FAILED} for a start offset beyond the log end, an unreadable record or a corrupt batch. The gap for a corrupt batch names the
+ * batch's offsets.
+ *
+ * <p>If a new leader cannot report its log end offset, the read ends at the last record that a consumer can fetch, and
+ * {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless {@code fetch.max.bytes} is set. {@code follow}
+ * notices new partitions within 5 s. If a copy is interrupted, the exception's message has the offsets at which to continue.
  *
  * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Without {@code DESCRIBE_CONFIGS}, a missing key for a
  * compacted topic is noticed only by the broker, which rejects the whole batch. With {@code auto.create.topics.enable}, a topic that is
@@ -68,7 +71,7 @@ public final class Records {
      * @param admin a client of the cluster; the caller closes it
      * @param clientSettings the settings for consumers and producers of the same cluster, with {@code bootstrap.servers}
      * @param callTimeout how long a single call to the cluster may take, more than zero
-     * @param closed whether the {@code Admin} is being closed, which ends running reads
+     * @param closed returns whether the {@code Admin} is being closed. Running reads end when it returns {@code true}
      * @return the operations
      * @throws IllegalArgumentException if the settings have no address
      */
@@ -97,9 +100,9 @@ public final class Records {
 
     /**
      * Reads the last records that a query selects: the last of each partition by offset, merged by timestamp. Searches backwards, so the
-     * size of the topic does not matter, unless a filter selects few records. For merging, a record is treated as no older than its
-     * immediate predecessors in the partition, so an out-of-order timestamp does not hide newer records. Holds only the result and one
-     * fetch in memory.
+     * size of the topic does not matter, unless a filter selects few records. If a record has a lower timestamp than the records just
+     * before it in its partition, the merge uses their higher timestamp for it. An out-of-order timestamp therefore does not exclude a
+     * recently written record. Only the result and one fetch are kept in memory.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -210,10 +213,10 @@ public final class Records {
      * does not delete them at once, and are partitioned by key. The source's end offsets are captured first, so the target may be the
      * source. Stops at the first record that cannot be written. The source is not changed: a second call copies the records again.
      *
-     * <p>Compresses with gzip, except on Event Hubs or if the client settings have a {@code compression.type}; zstd and lz4 are faster.
-     * Unless the client settings have a {@code batch.size}, batches are as large as the target topic and the heap allow, up to 512 KB.
-     * Without {@code DESCRIBE_CONFIGS} on the target, that limit is 16 KB. Records without a key go to one partition until a batch is full,
-     * and then to another.
+     * <p>The copy uses gzip, unless the cluster is Azure Event Hubs or the client settings have a {@code compression.type}. For a faster
+     * copy, set that config to zstd or lz4. Unless the client settings have a {@code batch.size}, batches are as large as the target topic
+     * and the heap allow, up to 512 KB. Without {@code DESCRIBE_CONFIGS} on the target, that limit is 16 KB. Records without a key go to
+     * one partition until a batch is full, and then to another.
      *
      * <p>If the target is compacted, the newest source record of each key, which may be a tombstone, replaces the target's value for that
      * key. A record is not copied if another source partition has the same key with a later timestamp. So that you can copy a topic in
@@ -221,10 +224,11 @@ public final class Records {
      * but not copied.
      *
      * <p>If the newest record of a key cannot be determined, the copy continues, but its result is not a success. This happens if
-     * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It also happens if keys are outside the
-     * partition that the default partitioner would choose, and tracking the keys needs more than an eighth of the heap (about 130 bytes per
-     * key). Without {@code DESCRIBE_CONFIGS} on the target, the target is treated as not compacted. The copy can then be a success, and
-     * {@link CopyResult#describe()} has a note.
+     * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It can also happen if there are too many
+     * keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. Once that memory is full, the copy can
+     * determine the newest record of an untracked key only if all records of the key are in the source partition that the default
+     * partitioner would choose. Without {@code DESCRIBE_CONFIGS} on the target, the target is treated as not compacted. The copy can then
+     * be a success, and {@link CopyResult#describe()} has a note.
      *
      * @param query selects the records
      * @param topic the target, which must exist and not be internal

@@ -20,10 +20,8 @@ public interface OperationResult {
     String describe();
 
     /**
-     * Returns the result as a JSON object with {@code success} and {@code text}, which is {@link #describe()}. Most results add keys of
-     * their own; {@code docs/json.md} lists them.
-     *
-     * @return the JSON, without secrets
+     * {@return the result as a JSON object, without secrets} The key {@code success} contains {@link #isSuccess()}, and the key
+     * {@code text} contains {@link #describe()}. Most results add further keys, which {@code docs/json.md} lists.
      */
     default String toJson() {
         return JsonWriter.lines(JsonParts.result(isSuccess(), describe()));
@@ -72,7 +70,7 @@ public interface OperationResult {
     }
 
     /**
-     * Adapts an operation that returns its failures, such as {@code GroupChanges.deleteGroups}.
+     * Creates a result from a list of failures, such as the list that {@code GroupChanges.deleteGroups} returns.
      *
      * @param failures what was not done, and why
      * @return a result that is a success if there are no failures

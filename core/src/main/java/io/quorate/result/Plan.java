@@ -15,7 +15,10 @@ import java.util.SortedMap;
  * them again: pass the JSON to the {@code restorePlan} method of the API that made the plan.
  */
 public interface Plan {
-    /** {@return whether no problem blocks the plan as a whole; an executable plan may be empty, or still need consent} */
+    /**
+     * {@return whether no problem blocks the plan as a whole} An executable plan may be empty. It may also have risky changes that are
+     * applied only if the caller consents to the risk.
+     */
     boolean isExecutable();
 
     /** {@return the plan's problems, and warnings for its reviewer} */
@@ -28,10 +31,9 @@ public interface Plan {
     String toJson();
 
     /**
-     * Returns the facts that the fingerprint covers: the cluster, the ids of the topics, the changes, and the values that they start from.
-     * Secrets are excluded, as are values that change with normal traffic, such as sizes and log end offsets.
-     *
-     * @return the values by subject, for example the key {@code partitions of topic orders} with the value {@code 6 -> 12}
+     * {@return the values from which the {@link #fingerprint()} is computed} They describe the cluster, the topic ids, the changes, and the
+     * values before the changes. For example, the key {@code partitions of topic orders} may have the value {@code 6 -> 12}. Secrets are
+     * excluded, as are values that change with normal traffic, such as sizes and log end offsets.
      */
     SortedMap<String, String> facts();
 
@@ -44,13 +46,14 @@ public interface Plan {
     }
 
     /**
-     * Checks that this plan makes the same changes, from the same values, as one that was approved, and has no new risk. This plan may also
-     * make changes that the approved plan left out only for lack of consent, or because consumers were running; its fingerprint then
-     * differs.
+     * Checks that this plan matches an approved plan. Both must make the same changes from the same starting values, and this plan must
+     * have no new risk. There is one exception. If the approved plan omitted a change only because its risk was not accepted or consumers
+     * were running, this plan may include that change. The check still passes, although the fingerprints then differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
-     * @throws PlanChangedException if this plan does not match the approved plan, or the JSON was edited; the message lists the differences
-     * @throws IllegalArgumentException if the text is not the JSON of a plan, or its facts were edited
+     * @throws PlanChangedException if this plan does not match the approved plan, or a JSON field other than {@code facts} was edited. The
+     *     message lists the differences
+     * @throws IllegalArgumentException if the text is not the JSON of a plan, or its {@code facts} no longer match its fingerprint
      */
     default void requireSameAs(String approvedJson) {
         PlanChangedException.throwIfAny(new Approval().differences(facts(), approvedJson));

@@ -13,11 +13,7 @@ public interface Time {
     /** {@return the current wall-clock time} */
     Instant now();
 
-    /**
-     * Returns the value of a monotonic clock. Only the difference between two values is meaningful.
-     *
-     * @return nanoseconds since an arbitrary moment
-     */
+    /** {@return the value of a monotonic clock, in nanoseconds} The origin is arbitrary, so only differences are meaningful. */
     long nanos();
 
     /**

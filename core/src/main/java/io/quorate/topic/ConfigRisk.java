@@ -32,8 +32,8 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * Assesses a change without knowing the topic's other configs. A segment is expected to hold 1 MiB, the default
-     * {@code max.request.size} of producers. Has no side effects.
+     * Assesses a change without knowing the topic's other configs. For {@code segment.bytes}, the largest record batch is assumed to be 1
+     * MiB, which is the default {@code max.request.size} of producers. Has no side effects.
      *
      * @param topic the observed topic
      * @param key the Kafka config name
@@ -49,13 +49,13 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * Assesses one config's contribution to a change of the effective configs. The risks of the whole change are those of all configs that
-     * change. Has no side effects.
+     * Assesses the risks of changing one config when several configs change together. To find all risks of the whole change, call this
+     * method for each config that changes. Has no side effects.
      *
      * @param topic the observed topic
      * @param key the Kafka config name
      * @param before the effective configs now; a config that is missing from the map is unknown, and its worst value is assumed
-     * @param after the effective configs after the whole change; missing configs are treated as in {@code before}
+     * @param after the effective configs after the whole change; the worst value is also assumed for a config that is missing here
      * @return one {@link Risk#SAFE} entry, or every risk with the most severe first
      */
     public static List<ConfigRisk> between(
@@ -64,8 +64,8 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * {@return the risks of a change of a broker config; a safe change has at most a {@link #warning}} The effect on topics that inherit it
-     * is assessed by {@link #between}.
+     * {@return the risks of a change of a broker config} A safe change may still have a {@link #warning}. The effect on topics that inherit
+     * the config is assessed by {@link #between}.
      * @param key the config name
      * @param before the effective value now; empty if there is none, or it is unknown
      * @param after the effective value afterwards; empty if there is none, or it is unknown
@@ -77,7 +77,7 @@ public record ConfigRisk(Risk risk, String reason) {
     /**
      * Assesses the risk of losing eligible leader replicas, which the controller clears when {@code min.insync.replicas} is written.
      *
-     * @param state the cluster; sections needed: topics, features
+     * @param state the observed cluster state, which must include topics and features
      * @param resource the resource to change
      * @param keys the config names that would be written
      * @return data loss if a partition has no leader or was not observed, durability if an ISR is not full, otherwise empty

@@ -23,8 +23,8 @@ import java.util.function.UnaryOperator;
  * Converts the topics of a cluster into policies, as a starting point for a policy file. Only topic-level overrides are declared, not
  * configs inherited from brokers, so applying the policies to the same cluster changes nothing.
  *
- * <p>During a reassignment, a policy declares the target replication factor of the reassignment. The policy omits the replication factor if
- * a replica is out of sync and a reassignment cannot be ruled out, for example without DESCRIBE on the cluster.
+ * <p>During a reassignment, a policy declares the target replication factor of the reassignment. An out-of-sync replica may belong to a
+ * reassignment. If Quorate cannot rule that out, for example without DESCRIBE on the cluster, the policy omits the replication factor.
  *
  * <pre>{@code
  * ExistingTopics existing = ExistingTopics.of(ClusterObserver.using(admin).observe());
@@ -50,7 +50,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     /**
      * Derives policies from the topics of a cluster.
      *
-     * @param state the cluster; sections needed: topics, topic configs, brokers, reassignments
+     * @param state the observed cluster state, which must include topics, topic configs, brokers and reassignments
      * @return their policies
      */
     public static ExistingTopics of(ClusterState state) {
@@ -60,7 +60,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     /**
      * Derives policies from the topics of a cluster, and assigns their owners.
      *
-     * @param state the cluster; sections needed: topics, topic configs, brokers, reassignments
+     * @param state the observed cluster state, which must include topics, topic configs, brokers and reassignments
      * @param owners the owners by topic name prefix; the longest matching prefix wins
      * @return their policies
      */

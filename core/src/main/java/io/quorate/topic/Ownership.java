@@ -9,9 +9,9 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * The names of topics, groups, transactional ids and users that a declaration owns. Anything that exists under an owned name without being
- * declared is reported as a difference. Resources with other names are never removed, and the declaration's topic patterns and rules do not
- * apply to them.
+ * The names of topics, groups, transactional ids and users that a declaration, such as a policy file, manages. If a resource has an owned
+ * name but is not declared, it is reported as a difference. Resources with other names are never removed, and the declaration's topic
+ * patterns and rules do not apply to them.
  *
  * @param names the owned names: each a literal name, a prefix followed by {@code *}, or {@code *} for the whole cluster
  */

@@ -144,10 +144,8 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     }
 
     /**
-     * Returns the report as JSON: {@code clusterId}, {@code exitCode}, and an array for each section, whose elements have {@code
-     * subject}, {@code status}, {@code risk}, {@code why} and {@code text}.
-     *
-     * @return one document
+     * {@return the report as a JSON object} The object has {@code clusterId}, {@code exitCode}, and an array for each section. Each array
+     * element has {@code subject}, {@code status}, {@code risk}, {@code why} and {@code text}.
      */
     public String toJson() {
         JsonObject json = new JsonObject().put("clusterId", clusterId).put("exitCode", exitCode());

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-/** The risk of fixing a difference. It determines which mode applies the fix, and whether consent is needed. */
+/**
+ * The risk of changing a resource to match its declaration. The risk determines which {@link Mode} makes the change, and whether you must
+ * accept the risk with a {@link TopicConsent}.
+ */
 public enum Risk {
-    /** Nothing to fix: the value is as declared, although it is inherited. */
+    /** Nothing to fix: the value is as declared, although the topic inherits it from the broker default. */
     NONE("has no risk"),
     /** Unlikely to cause harm: clients keep working, and the topic retains the records that its configs guaranteed. */
     SAFE("costs at most disk space"),
@@ -24,7 +27,7 @@ public enum Risk {
     HEAVY("copies replicas between brokers"),
     /** The fix removes a value that no policy declares, which may have been set deliberately. */
     UNKNOWN_OWNER("removes a value that no policy declares"),
-    /** The topic id differs from the recorded one, so this is a different topic with the same name. */
+    /** The topic id differs from the id in the policy, so this is a different topic with the same name. */
     IDENTITY("affects a different topic of the same name"),
     /** Kafka cannot make the change to an existing topic, or cannot make it safely in the topic's current state. */
     IMPOSSIBLE("cannot be applied to the topic in its current state");
@@ -40,11 +43,7 @@ public enum Risk {
         return cost;
     }
 
-    /**
-     * Returns whether this risk can be accepted with a consent.
-     *
-     * @return {@code true} for the risks that a topic change can have; {@link #HEAVY} is accepted by using {@link Mode#REASSIGN} instead
-     */
+    /** {@return whether a {@link TopicConsent} can allow a change with this risk} To accept {@link #HEAVY}, use {@link Mode#REASSIGN}. */
     public boolean canBeConsentedTo() {
         return switch (this) {
             case ORDERING, DATA_LOSS, DURABILITY, AVAILABILITY, PRODUCER_BREAK, UNKNOWN_OWNER -> true;

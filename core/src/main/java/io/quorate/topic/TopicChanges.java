@@ -26,9 +26,10 @@ import java.util.stream.Stream;
  */
 public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut> leftOut) implements Plan {
     /**
-     * Copies the lists. Only the list that {@link #steps()} returns carries a plan's preconditions and warnings. A plan that you build from
-     * a copy or a part of that list lacks them, even if it equals the original plan. For example, such a plan adds partitions to a topic
-     * that has become compacted since planning, whereas the original plan refuses that step.
+     * Copies the lists. A plan's preconditions and warnings are attached to the list instance that {@link #steps()} returns. If you build a
+     * plan from a copy or a part of that list, the new plan loses the preconditions and warnings, even if it equals the original plan. For
+     * example, such a plan adds partitions to a topic that has become compacted since planning, whereas the original plan refuses that
+     * step.
      */
     public TopicChanges {
         steps = PlannedSteps.copyOf(steps);

@@ -28,7 +28,7 @@ public sealed interface TopicDrift extends Finding {
     /** {@return the topic} */
     String topic();
 
-    /** {@return the risk of fixing the drift; a plan assesses it in context, and names every risk} */
+    /** {@return the risk of fixing the drift on its own} A plan also considers the topic's other changes, and names every risk. */
     Risk risk();
 
     /** {@return the expected and the observed state, as a sentence without a full stop} */
@@ -57,7 +57,7 @@ public sealed interface TopicDrift extends Finding {
         return Severity.VIOLATION;
     }
 
-    /** {@return whether {@code TopicReconciler} can fix the drift, given consent if the risk requires it} */
+    /** {@return whether {@code TopicReconciler} can fix the drift, provided that it has any required {@link TopicConsent}} */
     default boolean isFixableOnline() {
         return risk() == Risk.SAFE || risk().canBeConsentedTo();
     }
@@ -140,7 +140,7 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * The topic was deleted and created again since its id was recorded.
+     * The topic was deleted and created again since its id was declared in the policy.
      *
      * @param topic the topic name
      * @param declared the id in the policy
@@ -314,7 +314,8 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * A topic with an owned name exists, but no policy declares it. Reconciliation never deletes it; use {@code TopicDeletion} for that.
+     * A topic exists and has an {@linkplain Ownership owned} name, but no policy declares it. Reconciliation never deletes it; use
+     * {@code TopicDeletion} for that.
      *
      * @param topic the topic name
      * @param severity a violation if the policies are {@linkplain TopicPolicies.Builder#exact() exact}

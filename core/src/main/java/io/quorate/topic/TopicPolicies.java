@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * TopicReport report = policies.validate(state);
  * }</pre>
  *
- * <p>Patterns do not apply to a topic that is declared by name. If several patterns match a topic, all apply. If names
- * are {@linkplain Builder#owned owned}, patterns and rules apply only to those names. Immutable and thread-safe.
+ * <p>Patterns do not apply to a topic that is declared by name. If several patterns match a topic, all apply. If names are
+ * {@linkplain Builder#owned owned}, patterns and rules apply only to those names. A {@linkplain TopicDrift drift} is a difference between a
+ * topic and its declaration. Immutable and thread-safe.
  */
 public final class TopicPolicies {
     private final List<TopicPolicy> policies;
@@ -97,8 +98,8 @@ public final class TopicPolicies {
     /**
      * Compares the policies with an observed state. Makes no calls to the cluster.
      *
-     * @param state brokers, topics and topic configs; it must include the {@link #configKeys}, and the {@link #topics}
-     *     must have been requested by name
+     * @param state the observed brokers, topics and topic configs. The configs must include the {@link #configKeys}. The observation must
+     *     have requested each of the {@link #topics} by name
      * @return all differences, including anything that could not be read
      */
     public TopicReport validate(ClusterState state) {
@@ -111,9 +112,8 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns the rules for all topics, or for all {@linkplain #owned() owned} topics.
-     *
-     * @return the rules; after a {@link #merge}, only the rules that apply to the entire cluster
+     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, the result omits rules that
+     * apply to only some of the owned names.
      */
     public TopicRules rules() {
         return scopes.stream()
@@ -136,7 +136,10 @@ public final class TopicPolicies {
         return hasMultipleOwners();
     }
 
-    /** {@return whether this is a {@link #merge} of patterns or rules for different owned names, which one file cannot express} */
+    /**
+     * {@return whether these policies were {@linkplain #merge merged} from declarations whose patterns or rules apply to different owned
+     * names} A single policy file cannot express such policies.
+     */
     public boolean hasMultipleOwners() {
         return scopes.stream()
                 .anyMatch(scope -> !scope.isEmpty() && !scope.owned().equals(owned));
@@ -182,10 +185,12 @@ public final class TopicPolicies {
      * Returns a copy whose start-up check fails only if a topic is unusable or less durable than declared. The previous version of an
      * application can then still start after a newer version has, for example, shortened a retention.
      *
-     * <p>The following differences still fail the check: a missing, denied, unreachable or recreated topic; broken co-partitioning; fewer
-     * replicas; a lower min ISR; unclean leader election; compaction or deletion that the declared {@code cleanup.policy} lacks; a broken
-     * rule other than those for names and partition counts; and a misspelled config key. Everything else is a warning, even for an exact
-     * policy. For example, too few partitions and a lower {@code max.message.bytes} are only warnings.
+     * <p>The check still fails if a topic is missing, unreachable or recreated, or if access to it is denied. It fails if a topic has fewer
+     * replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy. It fails if a topic's
+     * {@code cleanup.policy} includes {@code compact} or {@code delete} and the declared value does not. It also fails for broken
+     * co-partitioning, a misspelled config key, and any broken rule except the rules for names and partition counts. Everything else is a
+     * warning, even for an {@linkplain TopicPolicy#isExact() exact} policy. For example, too few partitions and a lower
+     * {@code max.message.bytes} are only warnings.
      *
      * <p>This option does not affect reports or plans, and is not written to a policy file. A {@link #merge} keeps the option only if every
      * merged declaration has it.
@@ -199,11 +204,11 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy whose rules apply only to the topics that it names, matches or owns. A check then skips the topics of other teams,
-     * because a drift in those topics is never {@linkplain #isHarmful harmful}. This restriction is not written to a policy file, and is
-     * lost in a {@link #merge}.
+     * Returns a copy whose rules apply only to topics that are declared by name, match a pattern, or have an owned name. A check then skips
+     * the topics of other teams, because a drift in those topics is never {@linkplain #isHarmful harmful}. This restriction is not written
+     * to a policy file, and is lost in a {@link #merge}.
      *
-     * @return the same declaration, restricted in the way that {@code TopicReconciler.require} restricts it
+     * @return the restricted copy. {@code TopicReconciler.require} applies this restriction automatically
      */
     public TopicPolicies forOwnTopics() {
         Builder narrow = copy();
@@ -295,8 +300,8 @@ public final class TopicPolicies {
      * Returns whether a drift would harm an application that relies on these policies. A drift is harmful if the cluster provides less than
      * declared: a topic is missing, or has fewer partitions, fewer replicas or a shorter retention. A drift is harmless if the cluster
      * provides more than declared, a tuning config differs, or the principal may not read the configs. Every violation of an
-     * {@linkplain TopicPolicy#isExact() exact} policy is harmful. A broken rule is harmful on a topic that these policies name, match or
-     * own, but not on any other topic. {@link #failingIfUnsafe()} makes fewer drifts count as harmful.
+     * {@linkplain TopicPolicy#isExact() exact} policy is harmful. A broken rule is harmful only if the topic is declared by name, matches a
+     * pattern, or has an owned name. {@link #failingIfUnsafe()} makes fewer drifts count as harmful.
      *
      * <p>A different retention is harmless if the topic is declared with {@code cleanup.policy=compact}. Different compaction settings are
      * harmless if it is declared with {@code cleanup.policy=delete}. A contradiction between patterns is also harmless.
@@ -393,7 +398,8 @@ public final class TopicPolicies {
         }
 
         /**
-         * Makes an owned but undeclared topic a violation. By default it is a remark.
+         * Reports a violation for each topic that has an owned name but is not declared. By default, such a topic is reported for
+         * information only.
          *
          * @return this builder
          */

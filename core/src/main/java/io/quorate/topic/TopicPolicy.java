@@ -388,8 +388,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Makes undeclared config overrides violations instead of remarks, and makes every violation fail a start-up
-         * check.
+         * Reports each undeclared config override as a violation, and makes every violation fail an application's start-up check. By
+         * default, undeclared overrides are reported for information only.
          *
          * @return this builder
          */

@@ -26,7 +26,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  * }</pre>
  *
  * @param state the observed state; a planned change is applied only if its topic still matches this state
- * @param drifts all violations and remarks
+ * @param drifts all differences: the violations, which require action, and the remarks, which are for information
  * @param comparedTopics the number of topics compared
  */
 public record TopicReport(ClusterState state, List<TopicDrift> drifts, int comparedTopics) {
@@ -51,17 +51,15 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
      * Returns the drifts of one topic.
      *
      * @param topic the topic name
-     * @return its drifts and remarks
+     * @return its violations and remarks
      */
     public List<TopicDrift> of(String topic) {
         return drifts.stream().filter(drift -> drift.topic().equals(topic)).toList();
     }
 
     /**
-     * Returns the topics whose replication factor differs. {@link Mode#REASSIGN} fixes them; use this to plan the
-     * reassignment yourself.
-     *
-     * @return topic names by declared replication factor
+     * {@return the topics whose replication factor is not as declared, grouped by the declared factor} {@link Mode#REASSIGN} fixes these
+     * topics. Use this method if you prefer to plan the reassignment yourself.
      */
     public Map<Integer, Set<String>> replicationChanges() {
         return drifts.stream()
@@ -130,8 +128,8 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     }
 
     /**
-     * {@return a human-readable report: a summary, then each topic with its drifts, the risk of each fix, and the
-     * remedies; a long report counts similar drifts, and {@link #drifts()} has them all}
+     * {@return a human-readable report: a summary, then each topic with its drifts, the risk of each fix, and the remedies} A long report
+     * summarizes similar drifts with a count. {@link #drifts()} returns every drift.
      */
     public String describe() {
         String text = describeDrifts()

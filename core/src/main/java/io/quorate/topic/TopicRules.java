@@ -42,10 +42,9 @@ public final class TopicRules {
     }
 
     /**
-     * Returns the rules for surviving the loss of a broker without losing records or write availability: replication factor at least 3,
-     * {@code min.insync.replicas} at least 2 and below the replication factor, no unclean leader election, and replicas spread over racks.
-     *
-     * @return the rules
+     * {@return the rules for surviving the loss of a broker without losing records or write availability} The replication factor must be at
+     * least 3. {@code min.insync.replicas} must be at least 2 and below the replication factor. Unclean leader election must be disabled,
+     * and replicas must be spread over racks.
      */
     public static TopicRules highlyAvailable() {
         return builder()
@@ -62,9 +61,8 @@ public final class TopicRules {
     }
 
     /**
-     * Returns the lowest allowed {@code min.insync.replicas}. A topic's value must also be below its replication factor.
-     *
-     * @return the minimum; empty if unrestricted
+     * {@return the lowest allowed {@code min.insync.replicas}, or empty if unrestricted} If this rule is set, a topic's value must also be
+     * below its replication factor.
      */
     public OptionalInt minInSyncReplicas() {
         return minInSyncReplicas == 0 ? OptionalInt.empty() : OptionalInt.of(minInSyncReplicas);

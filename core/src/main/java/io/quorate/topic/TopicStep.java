@@ -102,8 +102,9 @@ public sealed interface TopicStep {
      * @param id the topic id at planning time
      * @param set the configs to set
      * @param removed the keys that revert to the broker default
-     * @param before the effective values, at planning time, of the changed keys and of the other configs that the risk depends on. For a
-     *     key that is inherited or removed, the entry {@code default of KEY} holds the brokers' defaults, if they are known
+     * @param before the effective values, at planning time, of the changed keys and of the other configs that the risk depends on. If the
+     *     topic inherits a config or the step removes it, the map also contains the broker defaults for that config, if they are known. The
+     *     key of such an entry is, for example, {@code default of retention.ms}
      */
     record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
             implements TopicStep {

@@ -252,11 +252,9 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns the name of each node's pod on Kubernetes. The name consists of the StatefulSet's name, a hyphen and the pod's ordinal. A new
-     * cluster has a StatefulSet for each role and rack. A node that is added through {@link #changeFrom} gets its own StatefulSet, so it
-     * never inherits the volume of another node.
-     *
-     * @return the names, by node id
+     * {@return the name of each node's pod on Kubernetes, by node id} The name consists of the StatefulSet's name, a hyphen and the pod's
+     * ordinal. A new cluster has a StatefulSet for each role and rack. A node that is added through {@link #changeFrom} gets its own
+     * StatefulSet, so it never inherits the volume of another node.
      */
     public SortedMap<Integer, String> podNames() {
         return Pods.names(this);
@@ -331,8 +329,8 @@ public final class ClusterTopology {
      * }</pre>
      *
      * <p>Added controllers join the existing quorum, and never bootstrap a new one. Every remaining node keeps its id, roles, rack,
-     * addresses, log dirs and pod. If {@link ClusterTopologyBuilder#spreadOver} assigned the racks, existing nodes keep their current rack
-     * instead, and each added node goes to the rack with the fewest nodes of its role.
+     * addresses, log dirs and pod. If {@link ClusterTopologyBuilder#spreadOver} assigned the racks, its assignment is ignored. Existing
+     * nodes keep their current rack, and each added node goes to the rack with the fewest nodes of its role.
      *
      * @param predecessor the cluster as it is now, usually {@code quorate.topology()}. You can also pass a declared topology or the
      *     {@link TopologyChange#topology()} of the last change, but these do not reflect later changes in the cluster
@@ -345,9 +343,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns whether the files of this topology bootstrap a new cluster. Such files must not be used to change an existing cluster.
-     *
-     * @return {@code false} for {@link TopologyChange#topology()} and its copies
+     * {@return whether the files generated from this topology bootstrap a new cluster} Such files must not be used to change an existing
+     * cluster. The result is {@code false} for {@link TopologyChange#topology()} and its copies.
      */
     public boolean isForNewCluster() {
         return fixedPods == null;
@@ -357,7 +354,7 @@ public final class ClusterTopology {
      * Internal, public only for another package of Quorate: checks that generated files, which name the initial voters, cannot bootstrap a
      * second quorum in a running cluster.
      *
-     * @throws IllegalArgumentException if this topology was read from a running cluster, and has gained controllers
+     * @throws IllegalArgumentException if this topology was read from a running cluster, and controllers were then added to the topology
      */
     public void requireNoSecondQuorum() {
         RunningNodes.requireNoSecondQuorum(this);

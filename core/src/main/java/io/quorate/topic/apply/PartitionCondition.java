@@ -6,8 +6,8 @@ package io.quorate.topic.apply;
  * {@code Quorate.health()} reports a partition without a leader only as offline.
  *
  * <p>Other parts of Quorate differ from these filters. The health check never reports a partition as at min ISR if all its replicas are in
- * sync. {@code Partition.isUnderMinIsr} uses the min ISR that brokers enforce. {@code Partition.isUnderReplicated()} compares the ISR with
- * the target replicas of an ongoing reassignment.
+ * sync. {@code Partition.isUnderMinIsr} caps the min ISR at the number of replicas, as brokers do since Kafka 3.7.
+ * {@code Partition.isUnderReplicated()} compares the ISR with the target replicas of an ongoing reassignment.
  */
 public enum PartitionCondition {
     /** The partition has no leader. */

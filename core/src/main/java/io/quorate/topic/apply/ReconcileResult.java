@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of a reconciliation: the drifts found, the changes made and the remaining drifts.
+ * The result of reconciling topics. A {@linkplain TopicDrift drift} is a difference between a topic and its declaration.
  *
  * @param before the drifts before the changes
  * @param changes the planned changes

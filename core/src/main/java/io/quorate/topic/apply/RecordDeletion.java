@@ -41,9 +41,9 @@ import org.apache.kafka.common.TopicPartition;
  * The caller owns {@code Admin} and closes it.
  *
  * <p>A plan is refused for an internal topic, {@code cleanup.policy=compact}, a partition without a leader, a time in the future, and an
- * offset beyond the end or inside an open transaction. If groups may be hidden or cannot be read, the plan says so but is not refused. A
- * deletion succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again; if a
- * group's committed offsets could not be moved, plan the same offsets again.
+ * offset beyond the end or inside an open transaction. If ACLs may hide some groups, or groups cannot be read, the plan says so but is not
+ * refused. A deletion succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again.
+ * If the records were deleted but a group's committed offsets could not be moved, make and apply a new plan for the same offsets.
  */
 public final class RecordDeletion {
     private final AdminCalls calls;
@@ -71,8 +71,8 @@ public final class RecordDeletion {
     }
 
     /**
-     * {@return a copy that verifies a timestamp-based cutoff by reading the preceding record; instances from {@code Quorate.connect}
-     * already do so}
+     * {@return a copy that checks the result of a timestamp lookup by reading the record before the returned offset} Instances from
+     * {@code Quorate.connect} already make this check.
      * @param records the records API of the same cluster
      */
     public RecordDeletion checkWith(Records records) {
@@ -96,12 +96,14 @@ public final class RecordDeletion {
      * Plans to delete, in each partition, everything before the first record at or after a time, up to the last stable offset. Changes
      * nothing.
      *
-     * <p>The plan keeps records that have no timestamp, and notes that it does, unless they are followed by a record older than the given
-     * time. Kafka's lookup by timestamp skips records without a timestamp. To detect them after old records, this method reads the record
-     * before each cutoff offset, which needs {@link #checkWith} and READ on the topic. Without that read, it detects them in only two
-     * cases: an idempotent producer wrote them (this check also needs READ), or they fill a whole segment that newer records follow (this
-     * check needs Kafka 3.0). Undetected records without a timestamp are deleted as old records, and the plan says that it could not check
-     * for them.
+     * <p>Kafka's timestamp lookup skips records without a timestamp, as if they were old. The plan deletes such records if a record older
+     * than the given time follows them. Otherwise, the plan keeps them and includes a note. To detect records without a timestamp that
+     * follow old records, this method reads the record before the offset that the lookup returned. That read needs {@link #checkWith} and
+     * READ on the topic.
+     *
+     * <p>Without that read, the method detects such records in only two cases. With READ on the topic, it detects records that an
+     * idempotent producer wrote. With Kafka 3.0 or newer, it detects records that fill a whole segment and are followed by newer records.
+     * Undetected records without a timestamp are deleted as old records, and the plan says that it could not check for them.
      *
      * @param topic the topic
      * @param before the cutoff time; a time in the future is refused
@@ -165,7 +167,7 @@ public final class RecordDeletion {
 
     /**
      * Applies a plan. Nothing is deleted if the plan has problems, a consent is missing, the cluster id or a topic id differs, or a group
-     * would lose more than the plan says. Once these checks pass, each partition succeeds or fails independently.
+     * would lose more unread records than the plan says. Once these checks pass, each partition succeeds or fails independently.
      *
      * @param plan the plan
      * @param consents {@link Risk#DATA_LOSS} for each topic that loses records

@@ -63,8 +63,8 @@ public final class RecordDeletionPlan implements Plan {
      * @param partition the partition
      * @param commit its committed offset; empty if it reads the topic and has none in this partition
      * @param unread how many of the deleted offsets it has not read
-     * @param needsMove whether its committed offset would be out of range, so that {@code auto.offset.reset} decides where it resumes; the
-     *     brokers move share groups themselves
+     * @param needsMove whether its committed offset would be out of range, so that {@code auto.offset.reset} decides where it resumes. A
+     *     share group needs no move, because the brokers advance its start offset
      */
     public record AffectedGroup(
             String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
@@ -108,7 +108,7 @@ public final class RecordDeletionPlan implements Plan {
         return cuts;
     }
 
-    /** {@return the groups that have not consumed up to the new log start offset; the result has gaps if more groups may be affected} */
+    /** {@return the groups that have not consumed up to the new log start offset} The result is partial if more groups may be affected. */
     public Observed<List<AffectedGroup>> groups() {
         return groups;
     }
@@ -128,11 +128,9 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     /**
-     * Returns a plan that also moves the committed offsets of the affected groups to the new log start offset. Otherwise a consumer with
-     * the default {@code auto.offset.reset=latest} also skips the records that are kept. The returned plan cannot be applied while such a
-     * group has members.
-     *
-     * @return the plan
+     * {@return a plan that also moves the committed offsets of the affected groups to the new log start offset} Without the move, those
+     * offsets are out of range, so a consumer with the default {@code auto.offset.reset=latest} also skips the records that are kept. The
+     * returned plan cannot be applied while a group that needs the move has members.
      */
     public RecordDeletionPlan movingGroups() {
         return new RecordDeletionPlan(this, true, notes);
@@ -205,12 +203,12 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     /**
-     * Returns the plan as JSON: {@code clusterId}; {@code problems}; {@code cuts} with {@code topic}, {@code partition}, {@code before},
-     * {@code logStart}, {@code logEnd} and {@code deleted}; {@code groups} with {@code groupId}, {@code topic}, {@code partition},
-     * {@code commit} (absent if the group has no committed offset), {@code unread} and {@code needsMove}; {@code gaps} with
-     * {@code subject}, {@code kind} and {@code cause}; and {@code movesGroups}. {@link RecordDeletion#restorePlan} reads it back.
+     * {@return the plan as a JSON object, which {@link RecordDeletion#restorePlan} reads back} The object has {@code clusterId},
+     * {@code problems}, {@code cuts}, {@code groups}, {@code gaps} and {@code movesGroups}. Later releases may add fields.
      *
-     * @return an object; later releases may add fields
+     * <p>Each cut has {@code topic}, {@code partition}, {@code before}, {@code logStart}, {@code logEnd} and {@code deleted}. Each group
+     * has {@code groupId}, {@code topic}, {@code partition}, {@code unread} and {@code needsMove}. A group with a committed offset also has
+     * {@code commit}. Each gap describes something that could not be read, and has {@code subject}, {@code kind} and {@code cause}.
      */
     @Override
     public String toJson() {

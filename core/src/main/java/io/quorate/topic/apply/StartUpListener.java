@@ -17,7 +17,7 @@ public interface StartUpListener {
     /**
      * Called after the last attempt.
      *
-     * @param result the changes made and the remaining drifts
+     * @param result the changes made and the remaining differences from the declared topics
      */
     void ended(ReconcileResult result);
 

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * Whether an application may start with the topics that it found. Differences that {@linkplain TopicPolicies#isHarmful would harm it} are
- * violations; the others are warnings. An application that is rolled back fails the check if its newer version reduced a setting, such as
- * the retention, below the value that the older version declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a difference such
- * as a shorter retention. Immutable.
+ * violations; the others are warnings. A rollback of the application can fail the check. For example, if the newer version shortened a
+ * topic's retention, the older version finds less retention than it declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a
+ * difference such as a shorter retention. Immutable.
  */
 public final class StartUpResult implements OperationResult {
 

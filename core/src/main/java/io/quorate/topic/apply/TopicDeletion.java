@@ -74,8 +74,9 @@ public final class TopicDeletion {
 
     /**
      * Deletes the topic by its id. Nothing is deleted if the plan has problems, the consent is missing, the cluster id or topic id differs,
-     * or the topic is used more than the plan says. Use has increased if a group has become active or has fallen further behind. It has
-     * also increased if records were written after planning, unless the plan already showed a write within the preceding minute.
+     * or the topic is used more than the plan says. Use has increased if a group has become active or has fallen further behind. Records
+     * that were written after planning also block the deletion. However, new records are allowed if the topic's newest record was less than
+     * a minute old at planning time, because the plan then already warned of a running producer.
      *
      * @param plan the plan
      * @param consents {@code DATA_LOSS} for the topic, even if it is empty

@@ -69,12 +69,12 @@ public final class TopicDeletionPlan implements Plan {
         return topic;
     }
 
-    /** {@return the ids of the groups whose members read the topic; there may be more if {@link #groups()} has gaps} */
+    /** {@return the ids of the groups whose members read the topic; there may be more if {@link #groups()} is incomplete} */
     public List<String> activeGroups() {
         return activeGroups;
     }
 
-    /** {@return the groups with unread offsets, by partition; the result has a gap for everything that the plan could not read} */
+    /** {@return the groups with unread offsets, by partition} {@link Observed#gaps()} lists everything that could not be read. */
     public Observed<List<AffectedGroup>> groups() {
         return records.groups();
     }

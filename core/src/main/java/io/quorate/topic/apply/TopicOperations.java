@@ -45,8 +45,8 @@ import org.apache.kafka.common.Uuid;
  *
  * <p>Returned topics include the target replicas of their ongoing reassignments if the principal has DESCRIBE on the cluster.
  *
- * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions,
- * and a {@code cleanup.policy} or retention that would lose their state is refused.
+ * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions. A change to their
+ * {@code cleanup.policy} or retention is refused if Kafka would lose the state that it stores in them.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -84,7 +84,7 @@ public final class TopicOperations {
      * Lists the topics that this principal may describe, including internal topics. Changes nothing.
      *
      * @return the topics by name, in alphabetical order
-     * @throws TopicOperationException if one of them could not be read
+     * @throws TopicOperationException if a topic could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public SortedMap<String, Topic> list() {
@@ -175,8 +175,8 @@ public final class TopicOperations {
     }
 
     /**
-     * Reads the configs of a topic that are set on the topic or on its brokers, and the configs that affect durability and retention.
-     * Changes nothing.
+     * Reads a topic's configs. The result includes every config that is set on the topic or on its brokers. It also includes the configs
+     * that affect durability and retention, even if they have their default values. Changes nothing.
      *
      * @param topic the topic name
      * @return the configs with their sources
@@ -196,8 +196,8 @@ public final class TopicOperations {
      * neither joins a group nor commits cannot be seen. Needs DESCRIBE on the topic and the groups. Changes nothing.
      *
      * @param topic the topic name
-     * @return the groups by id, each with all of its topics; partial if groups or their other topics may be hidden or could not
-     *     be read
+     * @return the groups by id, each with all of its topics. The result is partial if ACLs may hide some groups or some of a group's
+     *     topics, or if a group or its topics could not be read
      * @throws TopicOperationException if the topic does not exist or could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
@@ -214,12 +214,13 @@ public final class TopicOperations {
 
     /**
      * Plans to raise the partition count of an existing topic. The same checks run, and the same ACLs are needed, as for a topic that a
-     * policy declares. Changes nothing. Pass the plan to {@link TopicReconciler#applyPlan}, which fails if a consent is missing or the
-     * topic already has more partitions than {@code total}.
+     * policy declares. Changes nothing. Pass the plan to {@link TopicReconciler#applyPlan}, which fails if {@code accepted} lacks a
+     * required risk or the topic already has more partitions than {@code total}.
      *
      * @param topic the topic name
      * @param total the partition count afterwards; the plan is empty if the topic has that many
-     * @param accepted {@link Risk#ORDERING}, because keys map to other partitions; a compacted topic needs {@link Risk#DATA_LOSS}
+     * @param accepted the risks that you accept. Pass {@link Risk#ORDERING}, because keys will map to other partitions. For a compacted
+     *     topic, pass {@link Risk#DATA_LOSS}
      * @return a plan with the step, or with the reason why the step is left out; the plan never creates a topic
      * @throws TopicOperationException if the topic does not exist or could not be read
      * @throws IllegalArgumentException if the name or the count is invalid
@@ -249,17 +250,17 @@ public final class TopicOperations {
     /**
      * Adds partitions. Keys then map to different partitions, and this cannot be rolled back. Needs ALTER on the topic.
      *
-     * <p>Refuses while a reassignment could give the new partitions a wrong replication factor: Kafka copies the length of an existing
-     * replica list, which then holds old and new replicas. Without DESCRIBE on the cluster, reassignments cannot be listed, so the method
-     * proceeds only if some partition has a replica list of that length with every replica in sync. Kafka offers no way to prevent a
-     * reassignment from starting between this check and the write.
+     * <p>The method refuses the change while a reassignment could give the new partitions a wrong replication factor. Kafka takes the
+     * factor from an existing partition's replica list, which contains both old and new replicas during a reassignment. Without DESCRIBE on
+     * the cluster, the method cannot list reassignments. Each partition with an out-of-sync replica must then have as many replicas as some
+     * partition that is fully in sync. Kafka offers no way to prevent a reassignment from starting between this check and the write.
      *
      * @param topic the topic name
      * @param from the current count, which guards against concurrent changes
      * @param to the new count
      * @throws TopicOperationException if the current count differs, a reassignment interferes, or the brokers reject
      *     the change
-     * @deprecated asks for no consent; use {@link #planPartitions}
+     * @deprecated does not require you to accept the risk to key ordering; use {@link #planPartitions}
      */
     @Deprecated
     public void addPartitions(String topic, int from, int to) {
@@ -267,14 +268,14 @@ public final class TopicOperations {
     }
 
     /**
-     * Sets configs of a topic, atomically. Refuses {@code min.insync.replicas} while an ISR is not full and the cluster keeps eligible
-     * leader replicas ({@link ElrImpact}); {@code Quorate.configs()} can make that change with your consent. Needs DESCRIBE and
-     * ALTER_CONFIGS on the topic.
+     * Sets configs of a topic, atomically. If the cluster uses eligible leader replicas, writing {@code min.insync.replicas} clears them
+     * (see {@link ElrImpact}). On such a cluster, this method refuses that config while a replica is out of sync. {@code Quorate.configs()}
+     * can make the change if you accept the risk. Needs DESCRIBE and ALTER_CONFIGS on the topic.
      *
      * @param topic the topic name
      * @param values the new config values, by key
      * @throws TopicOperationException if the brokers reject it, or the change would discard eligible leader replicas
-     * @deprecated asks for no consent, even if records are lost; use {@code Quorate.configs()}
+     * @deprecated does not require you to accept the risk, even if the change deletes records; use {@code Quorate.configs()}
      */
     @Deprecated
     public void setConfigs(String topic, Map<String, String> values) {
@@ -293,7 +294,7 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param keys the configs to remove
      * @throws TopicOperationException if the brokers reject it
-     * @deprecated asks for no consent, even if records are lost; use {@code Quorate.configs()}
+     * @deprecated does not require you to accept the risk, even if the change deletes records; use {@code Quorate.configs()}
      */
     @Deprecated
     public void removeConfigs(String topic, Set<String> keys) {
@@ -312,7 +313,7 @@ public final class TopicOperations {
      * @param id its id
      * @throws TopicOperationException if the topic has a different id or does not exist, or the brokers reject the
      *     request; nothing is deleted then
-     * @deprecated asks for no consent, and ignores consumers and producers; use {@link TopicDeletion}
+     * @deprecated does not require you to accept the data loss, and does not check whether the topic is in use; use {@link TopicDeletion}
      */
     @Deprecated
     public void delete(String topic, Uuid id) {
@@ -324,9 +325,10 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @param time the time
-     * @return the offsets by partition, or the log end offset if all records are older. The lookup does not skip records without a
-     *     timestamp if it can detect them from the brokers' offset and producer metadata; it fetches no records to look for them
-     * @throws TopicOperationException if one of them could not be read
+     * @return the offsets by partition, or the log end offset if all records are older. Kafka's lookup skips records without a timestamp.
+     *     If the brokers' offset and producer metadata reveal such records, this method returns an earlier offset that includes them. The
+     *     method fetches no records, so it may not detect them
+     * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
         SortedMap<Integer, Long> found = lookup.firstNotOlder(topic, RecordTime.millis(time));
@@ -341,7 +343,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return by partition, the offset of the first record that is retained
-     * @throws TopicOperationException if one of them could not be read
+     * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> earliestOffsets(String topic) {
         return lookup.offsets(topic, OffsetQuery.START);
@@ -352,7 +354,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return by partition, the offset that the next record gets
-     * @throws TopicOperationException if one of them could not be read
+     * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> latestOffsets(String topic) {
         return lookup.offsets(topic, OffsetQuery.END);
@@ -364,7 +366,7 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param spec the offset to look up; {@code OffsetSpec.maxTimestamp()} needs Kafka 3.0
      * @return the offsets by partition; partitions without such an offset are omitted
-     * @throws TopicOperationException if one of them could not be read
+     * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, OffsetSpec spec) {
         return withoutAbsent(lookup.offsets(topic, query(spec)));
@@ -410,8 +412,7 @@ public final class TopicOperations {
      * may describe. Changes nothing.
      *
      * @param condition the filter
-     * @return the partitions, in order; partial if topics are hidden, or their configs or reassignments could not be
-     *     read
+     * @return the partitions, in order; partial if ACLs hide topics, or if topic configs or reassignments could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Observed<List<TopicPartition>> partitions(PartitionCondition condition) {

@@ -45,10 +45,10 @@ public interface TopicReassigner {
     TopicReassignment start(Request request);
 
     /**
-     * Like {@link #start(Request)}, for a cluster that may use claims.
+     * Like {@link #start(Request)}, for a cluster that may use {@link Claims}. Claims are expiring locks on cluster operations.
      *
      * @param request the requested changes
-     * @param claims the caller's claims; the default implementation ignores them
+     * @param claims the API through which the locks are acquired; the default implementation ignores it
      * @return the running reassignment
      */
     default TopicReassignment start(Request request, Claims claims) {

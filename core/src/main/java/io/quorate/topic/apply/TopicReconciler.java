@@ -42,11 +42,12 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Describes the declared topics by name, which distinguishes missing, denied and unreachable topics.
- *   <li>Plans steps according to the {@link Mode} and the consents. No topic is ever deleted or recreated.
+ *   <li>Plans steps according to the {@link Mode} and the {@linkplain TopicConsent risks that you accept}. No topic is ever deleted or
+ *       recreated.
  *   <li>Refuses a step if its topic has changed since planning. Brokers accept or reject each topic separately.
  *   <li>Waits until each changed partition has a leader and at least {@code min.insync.replicas} in-sync replicas.
  *   <li>In mode {@link Mode#REASSIGN}, reassigns replicas.
- *   <li>Reads the topics again, and reports the remaining drift.
+ *   <li>Reads the topics again, and reports the remaining differences, which are called drifts.
  * </ol>
  *
  * <p>Any number of applications may reconcile concurrently. Tested with Kafka 4.3.1 and 3.9.2; changing configs
@@ -54,28 +55,32 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A step that another client has already made succeeds as {@code DONE_BY_ANOTHER}. After a timeout the topic is read again, and the
  * change is repeated once if it was not applied. If two patterns declare contradictory values for a setting, that setting is not changed,
- * and the plan names both patterns. Rules and patterns apply to the topics that the principal may describe. If other topics are detected,
- * the report lists them as "Not checked", and they do not fail the check.
+ * and the plan names both patterns. Rules and patterns apply to the topics that the principal may describe. If the reconciler detects that
+ * ACLs hide other topics, the report lists them as "Not checked", and they do not fail the check.
  *
  * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
  * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
  * min ISR. The broker count excludes controllers. It includes stopped brokers, except in ZooKeeper mode.
  *
  * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request for one partition, which counts against a controller
- * mutation quota. To see a min ISR that is set on the brokers but not on dedicated controllers, it needs {@code DESCRIBE_CONFIGS} on the
- * cluster. If the defaults cannot be read, the topic inherits the default min ISR. It then gets one replica on each broker if the cluster
- * has up to three brokers, and the default replication factor otherwise. If the cluster rejects a value that the reconciler chose, the
- * cluster's default is used instead. The result names the chosen values. Later checks do not compare the topic with them.
+ * mutation quota. Dedicated controllers do not report a min ISR that is set only on the brokers. To read that value, the reconciler needs
+ * {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read, the topic inherits the default min ISR. It then gets one replica
+ * on each broker if the cluster has up to three brokers, and the default replication factor otherwise. If the cluster rejects a value that
+ * the reconciler chose, the cluster's default is used instead. The result names the chosen values. These values do not become part of the
+ * policy, so later checks do not enforce them.
  *
  * <p>During a reassignment, the reconciler compares the declaration with the target replication factor, and adds no partitions. Without
- * {@code DESCRIBE} on the cluster, an extra replica that is out of sync is reported as not verified. A broker's metadata can still show a
- * completed reassignment. So an extra replica on a running broker is polled for up to 5 s before it counts as drift.
+ * {@code DESCRIBE} on the cluster, it cannot list reassignments. If a partition then has more replicas than declared and a replica is out
+ * of sync, the replication factor is reported as not verified. A broker's metadata can also show the old replicas shortly after a
+ * reassignment has completed. So if such a partition has an out-of-sync replica on a running broker, the reconciler reads the topic again
+ * for up to 5 s before it reports a drift.
  *
- * <p>An inherited config is evaluated on each broker, including synonyms such as {@code log.retention.hours}. A stopped broker is assumed
- * to have the defaults of the other brokers. However, if all replicas of a partition are on stopped brokers, the worst value is assumed. In
- * a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the value from the broker that describes the
- * topic. When a step removes an override, the topic falls back to the broker default. The reconciler assumes the worst value for that
- * default unless it can read the configs of all brokers that host the topic.
+ * <p>If a topic inherits a config, the reconciler reads the default from each broker, including synonyms such as
+ * {@code log.retention.hours}. A stopped broker is assumed to have the defaults of the other brokers. However, if all replicas of a
+ * partition are on stopped brokers, the reconciler assumes the value that makes a change riskiest. In a start-up check, or without
+ * {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the value from the broker that answers the request for the topic's configs.
+ * When a step removes an override, the topic falls back to the broker default. The reconciler assumes the riskiest value for that default
+ * unless it can read the configs of all brokers that host the topic.
  */
 public final class TopicReconciler {
     private final Admin admin;
@@ -201,9 +206,8 @@ public final class TopicReconciler {
     }
 
     /**
-     * Returns the reassignment that {@link Mode#REASSIGN} started, to await, monitor or cancel it.
-     *
-     * @return the latest reassignment of this reconciler, running or finished; empty if there was none
+     * {@return the latest reassignment that this reconciler started in {@link Mode#REASSIGN}, or empty if it started none} The reassignment
+     * may be running or finished. Use the result to await, monitor or cancel it.
      */
     public Optional<TopicReassignment> reassignment() {
         return replicas.running();
@@ -217,7 +221,7 @@ public final class TopicReconciler {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if they were planned for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
-     * @deprecated ignores what the plan left out; use {@link #applyPlan}
+     * @deprecated does not report the violations that the plan does not fix; use {@link #applyPlan}
      */
     @Deprecated
     public List<StepResult> apply(TopicChanges changes) {
@@ -227,12 +231,13 @@ public final class TopicReconciler {
     /**
      * Applies changes that were planned earlier. A step is refused if its topic has changed since planning.
      *
-     * <p>A step is also refused if another config or a broker default that its risk depends on has changed. A step that adds partitions
-     * without consent to {@code DATA_LOSS} is refused if the topic has become compacted since planning. The compaction check needs the
-     * original plan's list of steps, so it is skipped for a plan that you build from individual steps.
+     * <p>The risk of a step can depend on other configs and on broker defaults. The step is also refused if any of those values has
+     * changed. A step that adds partitions without consent to {@code DATA_LOSS} is refused if the topic has become compacted since
+     * planning. The compaction check needs the original plan's list of steps, so it is skipped for a plan that you build from individual
+     * steps.
      *
      * @param changes the plan
-     * @return a success if every step was done and the plan left no violation out
+     * @return a success if every step was done and the plan has no {@linkplain TopicChanges#leftOut() unfixed violations}
      * @throws IllegalArgumentException if it was planned for another cluster
      */
     public OperationResult applyPlan(TopicChanges changes) {
@@ -293,14 +298,15 @@ public final class TopicReconciler {
      * topics and settings, so a producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To fail over
      * from an unresponsive broker in time, the {@code Admin} client needs a {@code request.timeout.ms} of about a sixth of {@code timeout}.
      *
-     * <p>On a busy machine, the client may wait for that broker several times longer than {@code request.timeout.ms}. To prevent this, set
-     * {@code metadata.recovery.rebootstrap.trigger.ms} (kafka-clients 4.0 or newer) to just under twice {@code request.timeout.ms}. A
-     * rebootstrap forgets the discovered brokers, so list several brokers in {@code bootstrap.servers}. {@code Quorate.connect} sets both
-     * timeouts. The check lists all topics only if the policies have rules, patterns or owned names, or to suggest a similar name for a
-     * missing topic.
+     * <p>On a busy machine, the client may wait for an unresponsive broker several times longer than {@code request.timeout.ms}. To prevent
+     * this, set {@code metadata.recovery.rebootstrap.trigger.ms} (kafka-clients 4.0 or newer) to just under twice
+     * {@code request.timeout.ms}. When the client rebootstraps, it discards the brokers that it has discovered, so list several brokers in
+     * {@code bootstrap.servers}. {@code Quorate.connect} sets both timeouts. The check lists all topics only if the policies have rules,
+     * patterns or owned names, or to suggest a similar name for a missing topic.
      *
-     * <p>If the policies have rules but own no names, the check reads every topic, so that {@link StartUpResult#failingOn} can judge them
-     * all. If other teams' topics do not matter, pass {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
+     * <p>If the policies have rules but no {@linkplain TopicPolicies#owned() owned names}, the rules apply to the whole cluster. The check
+     * then reads every topic, so that you can use {@link StartUpResult#failingOn} to fail on any of them. If other teams' topics do not
+     * matter, pass {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
      *
      * @param policies the topics that the application needs
      * @param mode the allowed changes
@@ -322,8 +328,8 @@ public final class TopicReconciler {
     }
 
     /**
-     * Checks for mistakes around the topics that an application uses without declaring them. Changes nothing in the
-     * cluster.
+     * Checks the topics that an application uses without declaring them. For example, it warns if a consumed topic does not exist, or a
+     * retry topic is less durable than its main topic. Changes nothing in the cluster.
      *
      * @param usage the topics that the application uses
      * @param timeout the limit for all calls together
@@ -341,9 +347,10 @@ public final class TopicReconciler {
     }
 
     /**
-     * Applies policies at application start-up, and handles an unreachable cluster according to the start-up policy. The result counts
-     * every violation as a failure; pass it to {@link StartUpResult#of} to tolerate harmless differences, as {@link #require} does.
-     * Replicas are reassigned only if {@link Builder#reassignWithin} is set, because that can take hours.
+     * Applies policies at application start-up, and handles an unreachable cluster according to the start-up policy.
+     * {@link TopicStartUp#result()} treats every violation as a failure. Pass that result to {@link StartUpResult#of} to tolerate harmless
+     * differences, as {@link #require} does. Replicas are reassigned only if {@link Builder#reassignWithin} is set, because that can take
+     * hours.
      *
      * @param policies the declared topics
      * @param mode the allowed changes
@@ -434,9 +441,9 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets the replication throttle of each broker for reassignments. Default: none. If the process is killed, the
-         * throttle stays on the brokers: resume with a journal ({@code TopicReplicas}), or remove it with {@code
-         * ThrottleJanitor}.
+         * Sets the replication throttle of each broker for reassignments. Default: none. If the process is killed, the throttle stays on
+         * the brokers. You can then resume the reassignment if {@code TopicReplicas} recorded its progress in a journal, or remove the
+         * throttle with {@code ThrottleJanitor}.
          *
          * @param rate in bytes per second; must exceed the produce rate of these topics times their new replication factor
          * @return this builder
@@ -449,7 +456,7 @@ public final class TopicReconciler {
         /**
          * Sets the reassignment engine. Default: the engine in {@code io.quorate:quorate-reassignment}, if it is on the class path.
          *
-         * @param engine the engine, for example one that keeps a journal
+         * @param engine the engine, for example an engine that records its progress so that a reassignment can be resumed
          * @return this builder
          */
         public Builder reassigner(TopicReassigner engine) {
@@ -469,8 +476,8 @@ public final class TopicReconciler {
         }
 
         /**
-         * Lets a start-up check that cannot connect report the cause, with a {@link io.quorate.observe.ConnectionDiagnosis}. An
-         * unresponsive port then adds about 4 s to the check's timeout. {@code Quorate.connect} sets this.
+         * Enables a {@link io.quorate.observe.ConnectionDiagnosis}, which reports why a start-up check cannot connect. An unresponsive port
+         * then adds about 4 s to the check's timeout. {@code Quorate.connect} sets this.
          *
          * @param clientSettings the settings that the {@code Admin} was created with
          * @return this builder

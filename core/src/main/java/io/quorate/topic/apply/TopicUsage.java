@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics that an application uses, as its framework knows them.
+ * The topics that an application uses, as reported by a framework such as Spring. This is the input of {@link TopicReconciler#inspect}.
  *
  * <pre>{@code
  * TopicUsage usage = TopicUsage.builder().consumes("orders").retries("orders", "orders-again").build();
@@ -119,8 +119,8 @@ public final class TopicUsage {
         }
 
         /**
-         * Adds a topic to which the framework is about to add partitions. The inspection names the visible Kafka Streams applications that
-         * the new partitions may stop.
+         * Adds a topic to which the framework is about to add partitions. New partitions may stop a Kafka Streams application that reads
+         * the topic. The inspection warns about each such application whose group the principal may describe.
          *
          * @param topic the topic name
          * @return this builder

@@ -35,13 +35,15 @@ import java.util.List;
  * key {@code verbatim} lists them:
  *
  * <ul>
- *   <li>a host that is not the text of an IP address as brokers print it ({@code localhost}, {@code 10.0.0.*} and {@code ::1} are all
- *       refused); or {@code 0.0.0.0}, which is not a wildcard
- *   <li>a doubled or misspelled principal type, and a certificate subject with spaces after its commas
- *   <li>{@code a, b} in place of a list; {@code write: false}; a wildcard anywhere but at the end of a resource name; a
- *       glob in {@code matching}, which is a regular expression
- *   <li>a wildcard or {@code default} as the name of a quota entity (write {@code <default>} instead); {@code <default>} in the
- *       {@code access} section (write {@code "*"} instead)
+ *   <li>a host that is not an IP address in the form that brokers print. For example, {@code localhost}, {@code 10.0.0.*} and {@code ::1}
+ *       are all refused
+ *   <li>the host {@code 0.0.0.0}, which is not a wildcard
+ *   <li>a principal type that is misspelled or repeated ({@code User:User:shop}), or a certificate subject with spaces after its commas
+ *   <li>a comma-separated string ({@code a, b}) or a boolean ({@code write: false}) where a list of names is expected
+ *   <li>a wildcard anywhere but at the end of a resource name
+ *   <li>a glob as the value of {@code matching}, which expects a regular expression
+ *   <li>a wildcard or {@code default} as the name of a quota entity (write {@code <default>} instead)
+ *   <li>{@code <default>} in the {@code access} section (write {@code "*"} instead)
  *   <li>an unrendered template or an invisible character in a name
  *   <li>a DENY of an operation that brokers never check on that resource
  * </ul>

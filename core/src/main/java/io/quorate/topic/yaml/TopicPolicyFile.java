@@ -39,7 +39,7 @@ import java.util.List;
  *
  * <p>{@code topics} may also be a mapping: {@code orders: {partitions: 12}}. The keys of the mapping are the topic names, unless there is a
  * {@code name} or {@code matching} key in the entry. A file may have several documents, anchors and merge keys; keys that begin with
- * {@code x-} can hold anchors. A JSON Schema for editors is in the jar, {@code io/quorate/topic/yaml/topics.schema.json}.
+ * {@code x-} can be used to define anchors. A JSON Schema for editors is in the jar, {@code io/quorate/topic/yaml/topics.schema.json}.
  *
  * <p>Existing declarations are read too: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics --create} commands in a
  * shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that only a shell could evaluate is reported as an
@@ -51,22 +51,23 @@ import java.util.List;
  *
  * <p>A {@code KafkaTopic} may be a YAML document or an item of a Kubernetes {@code List}. This class reads its {@code partitions},
  * {@code replicas} and {@code config}, and takes the topic name from {@code spec.topicName}, or else from {@code metadata.name}. It skips
- * Kafka's internal topics, and resources of other kinds, including {@code KafkaUser}. Values are read as {@code kubectl} sends them: Helm's
- * {@code 8.64e+07} is 86400000 unless it is in quotes. A file is refused if it has topics of two clusters, has one of the {@code spec} keys
- * above outside {@code spec}, or has a resource that Strimzi does not apply ({@code strimzi.io/managed: "false"},
+ * Kafka's internal topics, and resources of other kinds, including {@code KafkaUser}. Values are converted in the same way as by
+ * {@code kubectl}. For example, Helm may render a number as {@code 8.64e+07}, which is read as 86400000 unless it is in quotes. A file is
+ * refused if it has topics of two clusters, or if {@code partitions}, {@code replicas}, {@code config} or {@code topicName} is outside
+ * {@code spec}. A file is also refused if an annotation makes Strimzi ignore one of its resources ({@code strimzi.io/managed: "false"},
  * {@code strimzi.io/pause-reconciliation: "true"}). In both Strimzi resources and scripts, a topic without a replication factor gets the
- * cluster's default, and a topic without a partition count is compared but not created.
+ * cluster's default. A topic without a partition count is compared with the cluster, but is never created.
  *
  * <p>A shell script or Windows batch file is read as text, up to 2 MiB, including commands wrapped in {@code docker exec}, {@code sh -c} or
  * {@code ssh}. Files that it calls are not followed, and all its commands are assumed to target one cluster. Variables are allowed in the
- * tool's directory and in the values of {@code --bootstrap-server}, {@code --command-config} and {@code --zookeeper}. A script is refused
- * if it has:
+ * path to {@code kafka-topics} and in the values of {@code --bootstrap-server}, {@code --command-config} and {@code --zookeeper}. A script
+ * is refused if it has:
  *
  * <ul>
- *   <li>a variable or substitution in a topic's name or settings, in place of options, or in place of the command;
- *       {@code xargs}
- *   <li>a {@code --create} that depends on an {@code if}, a {@code case} or a test, follows an {@code exit},
- *       {@code return} or {@code goto} that can skip it, or is in a function that is never called directly
+ *   <li>a variable or substitution in a topic's name or settings, in place of options, or in place of the command
+ *   <li>a topic command that is run through {@code xargs}
+ *   <li>a {@code --create} that depends on an {@code if}, a {@code case} or a test, or is in a function that is never called directly
+ *   <li>a {@code --create} that an earlier {@code exit}, {@code return} or {@code goto} can skip
  *   <li>a {@code --create} that is passed to a program or function that is not known to run its arguments
  *   <li>{@code --replica-assignment}, {@code --alter}, {@code kafka-configs --alter} for a topic, or {@code --delete} after the topic's
  *       creation, even if the command is run through a variable or a function

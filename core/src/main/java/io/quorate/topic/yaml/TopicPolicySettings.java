@@ -24,7 +24,7 @@ public final class TopicPolicySettings {
      *
      * @param settings {@code topics}, {@code rules}, {@code owns} and {@code clusterId}; each value is a map, a collection or a scalar that
      *     is read as its string form
-     * @param places maps a key path to the user-facing name of the setting, which prefixes error messages
+     * @param places converts the path of keys to a setting into the name that users know. Error messages start with that name
      * @return the policies
      * @throws TopicPolicyFileException if the settings are invalid; lists every problem with the name of its setting
      */
