@@ -26,23 +26,20 @@ import java.util.stream.Stream;
  * docs/upgrades/hosts.md. {@link #builder} takes commands of your own.
  *
  * <p>Each command is an argument list; no local shell interprets it. These placeholders are substituted: {@code {node}}, {@code {host}}
- * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}. A
- * value that is not one shell-safe word fails the call.
+ * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}.
+ * The call fails if a substituted value is not a single word that is safe to pass to a shell.
  *
- * <p>A command exits with 0 on success, or with 75 if it was fenced by a higher token, in which case its last output line names the owner
- * as {@code runId/token}. Any other exit code is a failure. Between the stop and the start of a node, a run treats the host as unreachable
- * if a command exits with 255, as {@code ssh} does, or fails while the node's status is unknown. The run then waits, for up to its node
- * timeout, until the status is known, and repeats the command if necessary. Each command must do the following:
+ * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}. If the host
+ * has already seen a higher token, the command must exit with 75. Its last output line must then contain the run id and token of the newer
+ * caller, as {@code runId/token}. Any other exit code is a failure.
+ *
+ * <p>A host may become unreachable between the stop and the start of its node. Quorate assumes that this has happened if a command exits
+ * with 255, as {@code ssh} does, or if a command fails while the node's status is unknown. Quorate then waits until the status is known,
+ * and repeats the command if necessary. The wait is limited by {@link io.quorate.upgrade.Upgrades#nodeTimeout}.
+ *
+ * <p>Each command must do the following:
  * <ul>
- * <li>status: print {@code state=RUNNING} or {@code state=STOPPED}, {@code startId=} with a value unique to each start (process id and
- *     start time), {@code version=} with the running or installed release and, if known, {@code nodeId=}, {@code exitCode=} and
- *     {@code lastError=}. Any other answer, or another node's id, makes the state unknown, and nothing is done to such a node. For the
- *     checks before a run, the command may also print {@code clusterId=} from {@code meta.properties}, {@code releases=} with the
- *     comma-separated versions that can be installed, and {@code obstacle.VERSION=} with the reason why that version cannot be installed.
- *     If a controller has no metadata log, the command may print {@code storage=empty}; the rollback of a migration then does not start
- *     that controller. For {@link #hostLimits}, the command may print {@code problem.NAME=}, {@code warning.NAME=} and {@code fixed.KEY=},
- *     each with a reason. With {@code state=STOPPED}, {@code restart=pending} says that a supervisor is about to start the node; the stop
- *     command must cancel that pending start.
+ * <li>status: print the status of the node as {@code key=value} lines. The keys are listed below.
  * <li>stop: ask the process {@code {startId}} to shut down. The command need not wait: the status is polled until the process is gone. With
  *     systemd, set {@code TimeoutStopSec=infinity}; otherwise systemd kills a broker whose controlled shutdown is slow.
  * <li>kill: terminate the process immediately. Without this command, {@link StopMode#KILL} is refused.
@@ -50,14 +47,36 @@ import java.util.stream.Stream;
  * <li>configure: read lines {@code set key=value} and {@code unset key} (UTF-8, not escaped) from standard input, and change
  *     {@code server.properties} atomically.
  * <li>start: start the node; never restart a running one.
- * <li>metrics: read a name or pattern of MBeans and an attribute from standard input, each on a line, and print
- *     {@code name:attribute=value} for each match. It must not disturb the node. A command that names {@code quorate-node} is run only if
- *     the status output includes {@code script=}, because earlier versions of that script could terminate a broker that was started through
- *     a shell.
- * <li>keep: save a copy of {@code server.properties} as {@code {name}} unless it already exists.
+ * <li>metrics: read two lines from standard input. The first is an MBean name or pattern, and the second is an attribute name. Print
+ *     {@code name:attribute=value} for each matching MBean. The command must not disturb the node. Earlier versions of {@code quorate-node}
+ *     could terminate a broker that was started through a shell. Quorate therefore reads metrics with that script only if the status output
+ *     includes {@code script=}, which the earlier versions do not print.
+ * <li>keep: save a copy of {@code server.properties} as {@code {name}} unless a copy with that name already exists.
  * <li>restore: restore the copy {@code {name}}, or exit with code 3 if it does not exist.
  * <li>format: format the storage for {@code {clusterId}} unless it is already formatted.
  * <li>wipe: delete a controller's data.
+ * </ul>
+ *
+ * <p>The status command must print these lines:
+ * <ul>
+ * <li>{@code state=RUNNING} or {@code state=STOPPED}.
+ * <li>{@code startId=}: a value that is unique to each start, such as the process id together with the start time.
+ * <li>{@code version=}: the running release, or the installed release if the node is stopped.
+ * <li>{@code nodeId=}, {@code exitCode=} and {@code lastError=}, if their values are known.
+ * </ul>
+ *
+ * <p>If the output is invalid or contains the id of another node, the node's state is unknown. Quorate does nothing to a node whose state
+ * is unknown. The status command may also print these optional lines:
+ * <ul>
+ * <li>{@code clusterId=}: the cluster id in {@code meta.properties}, for the checks before a run.
+ * <li>{@code releases=}: the comma-separated versions that can be installed, for the checks before a run.
+ * <li>{@code obstacle.VERSION=}: the reason why that version cannot be installed.
+ * <li>{@code storage=empty}: the controller has no metadata log. The rollback of a KRaft migration does not start such a controller.
+ * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. See {@link #hostLimits}.
+ * <li>{@code warning.NAME=}: a problem that may occur during a restart.
+ * <li>{@code fixed.KEY=}: the reason why a change to that config key would not take effect.
+ * <li>{@code restart=pending}: the state is {@code STOPPED}, but a supervisor is about to start the node. The stop command must cancel the
+ *     pending start.
  * </ul>
  *
  * <p>Thread-safe.
@@ -116,7 +135,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
      * Returns a builder for a lifecycle with custom commands.
      *
      * @param hosts the value of {@code {host}} for each node id
-     * @return a builder; status, stop, install, configure and start have to be set
+     * @return a builder, on which the status, stop, install, configure and start commands must be set
      */
     public static CommandLifecycleBuilder builder(Map<Integer, String> hosts) {
         return new CommandLifecycleBuilder(new TreeMap<>(hosts));

@@ -114,8 +114,8 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that keeps a copy of the configuration. If not set, bad settings are not reverted from a copy, and the
-     * cluster cannot be migrated from ZooKeeper.
+     * Sets the command that saves a copy of a node's configuration. If not set, Quorate has no copy to restore when a config change fails,
+     * and the cluster cannot be migrated from ZooKeeper.
      *
      * @param arguments program and arguments
      * @return this builder
@@ -135,8 +135,8 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints the end offset of the newest metadata snapshot, or nothing if there is none. If not set, the offset is
-     * unavailable.
+     * Sets the command that prints the end offset of the newest metadata snapshot. The command must print nothing if there is no snapshot.
+     * If not set, the offset is unavailable.
      *
      * @param arguments program and arguments
      * @return this builder
@@ -156,7 +156,7 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints the errors that the process has logged. If not set, they are not known.
+     * Sets the command that prints the errors that the process has logged. If not set, Quorate cannot read these errors.
      *
      * @param arguments program and arguments
      * @return this builder
@@ -177,8 +177,8 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints JMX attributes. If not set, clients that are too old for Kafka 4.0 are not detected, and startup has a
-     * fixed timeout.
+     * Sets the command that prints JMX attributes. If not set, clients that are too old for Kafka 4.0 are not detected. Quorate also cannot
+     * use metrics to extend the startup timeout of a broker that is still recovering its logs.
      *
      * @param arguments program and arguments
      * @return this builder
@@ -188,7 +188,8 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the timeout of each command. The default is 60 seconds. The wait for a controlled shutdown uses the stop request's timeout.
+     * Sets the timeout of each command. The default is 60 seconds. The wait for a controlled shutdown uses {@link StopRequest#timeout()}
+     * instead.
      *
      * @param newTimeout the timeout
      * @return this builder

@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Accesses ZooKeeper through its shell, for example {@code zookeeper-shell.sh zk1:2181/chroot} of the brokers' release, with
- * {@code -zk-tls-config-file} and a JAAS file if required. No ZooKeeper client library is needed. Thread-safe.
+ * Accesses ZooKeeper by running the ZooKeeper shell. For example, use {@code zookeeper-shell.sh zk1:2181/chroot} from the Kafka release
+ * that the brokers run. Add {@code -zk-tls-config-file} and a JAAS file if ZooKeeper requires them. No ZooKeeper client library is needed.
+ * Thread-safe.
  */
 public final class CommandZooKeeper implements ZooKeeperNodes {
     private static final int NO_NODE = -1;
@@ -33,11 +34,12 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
     /**
      * Returns an instance that runs the given ZooKeeper shell command.
      *
-     * @param shell the program and its arguments. Quorate appends {@code get}, {@code set} or {@code delete} and a path. If nothing is
-     *     appended, the program must read commands from its standard input ({@code docker exec} and {@code kubectl exec} need {@code -i})
+     * @param shell the program and its arguments. For a single znode, Quorate appends {@code get}, {@code set} or {@code delete} and a
+     *     path. For partition states, Quorate appends nothing and writes the commands to the program's standard input. {@code docker exec}
+     *     and {@code kubectl exec} therefore need {@code -i}
      * @return the instance; each command times out after one minute
-     * @throws IllegalArgumentException if there is no program, or an argument or a port is empty: the shell would then connect to
-     *     localhost:2181
+     * @throws IllegalArgumentException if there is no program, or if an argument or a port is empty. An empty value would make the shell
+     *     connect to localhost:2181
      */
     public static CommandZooKeeper of(String... shell) {
         if (shell.length == 0) {

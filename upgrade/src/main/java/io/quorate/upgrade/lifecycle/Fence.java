@@ -9,7 +9,7 @@ import java.util.Objects;
  * nothing.
  *
  * @param runId the id of the run, unchanged after a resume
- * @param token 1 or more; higher for each coordinator that takes the run's lock
+ * @param token the fencing token, which is at least 1 and increases each time a coordinator takes over the run
  */
 public record Fence(String runId, long token) {
     /**

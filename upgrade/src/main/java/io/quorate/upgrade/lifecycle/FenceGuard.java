@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Rejects calls from a fenced coordinator; a helper for {@link BrokerLifecycle} implementations. Tokens are held in memory. A lifecycle
- * should also store the token with the node if it can, so that fencing works across machines.
+ * Helps a {@link BrokerLifecycle} reject calls from an upgrade coordinator that has been replaced. See {@link Fence}. This class keeps the
+ * fencing tokens in memory only. A lifecycle should also store the token with the node if it can, so that fencing works across machines.
  *
  * <p>Thread-safe.
  */

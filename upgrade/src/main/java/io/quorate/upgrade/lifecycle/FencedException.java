@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-/** Thrown when another coordinator has taken over. The node was not changed, and the caller must stop immediately. */
+/**
+ * Thrown when another process has taken over as the coordinator of the upgrade. The node was not changed, and the caller must stop
+ * immediately.
+ */
 public final class FencedException extends LifecycleException {
     private static final long serialVersionUID = 1L;
 
@@ -9,8 +12,8 @@ public final class FencedException extends LifecycleException {
      * Creates an exception.
      *
      * @param nodeId the node id
-     * @param caller the fence of the rejected caller
-     * @param owner the fence of the current owner
+     * @param caller the run id and fencing token of the rejected caller
+     * @param owner the run id and fencing token of the current coordinator
      */
     public FencedException(int nodeId, Fence caller, Fence owner) {
         super(

@@ -13,7 +13,7 @@ import java.util.OptionalInt;
  * @param state whether its process runs
  * @param startId uniquely identifies this incarnation of the process, for example a process id with its start time, or a pod uid; present
  *     if the process is running
- * @param version the release that the process runs or, if the node is stopped, the release that the next start will run; empty if unknown
+ * @param version the release that the process runs, or empty if unknown. For a stopped node, this is the release of the next start
  * @param exitCode the exit code of the last process, if known
  * @param lastError the last fatal line of its log, if that is known
  */
@@ -84,29 +84,17 @@ public record NodeStatus(
                 Optional.of(why));
     }
 
-    /**
-     * Returns whether the process is known to be running.
-     *
-     * @return {@code true} if running; {@code false} if stopped or unknown
-     */
+    /** {@return {@code true} if the process is known to be running, or {@code false} if it is stopped or its state is unknown} */
     public boolean isRunning() {
         return state == ProcessState.RUNNING;
     }
 
-    /**
-     * Returns whether the process is confirmed to be stopped.
-     *
-     * @return {@code true} if stopped; {@code false} if running or unknown
-     */
+    /** {@return {@code true} if the process is confirmed to be stopped, or {@code false} if it is running or its state is unknown} */
     public boolean isStopped() {
         return state == ProcessState.STOPPED;
     }
 
-    /**
-     * Returns this as human-readable text.
-     *
-     * @return for example {@code node 2: RUNNING 4.3.1, start id 4711@...}
-     */
+    /** {@return the status as human-readable text, for example {@code node 2: RUNNING 4.3.1, start id 4711@...}} */
     public String describe() {
         StringBuilder text =
                 new StringBuilder("node ").append(nodeId).append(": ").append(state);

@@ -13,9 +13,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link CommandLifecycle} that calls the script {@code quorate-node} through OpenSSH's {@code ssh}, which must be on the path. It
- * never prompts ({@code BatchMode=yes}), so the key must be usable without a passphrase or through an agent, and the host keys must be
- * known. Every call opens a new ssh connection, unless you set {@code ControlMaster}, {@code ControlPath} and {@code ControlPersist}.
+ * Builds a {@link CommandLifecycle} that calls the script {@code quorate-node} through OpenSSH's {@code ssh}, which must be on the path.
+ * The {@code ssh} command runs with {@code BatchMode=yes} and never prompts. Therefore the private key must be usable without a passphrase
+ * or through an agent, and the host keys must be known. Every call opens a new ssh connection, unless you set {@code ControlMaster},
+ * {@code ControlPath} and {@code ControlPersist}.
  *
  * <p>Not thread-safe.
  */

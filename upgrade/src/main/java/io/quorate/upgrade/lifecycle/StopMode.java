@@ -3,8 +3,11 @@ package io.quorate.upgrade.lifecycle;
 
 /** How a process is stopped. */
 public enum StopMode {
-    /** Controlled shutdown (SIGTERM): the broker transfers partition leadership first. It is never killed on timeout. */
+    /**
+     * Controlled shutdown (SIGTERM): the broker transfers partition leadership first. Quorate does not kill the broker if the stop times
+     * out.
+     */
     CONTROLLED,
-    /** Forced termination (SIGKILL) of a hung process, used only after an explicit decision. */
+    /** Forced termination (SIGKILL) of a hung process. This mode must be requested explicitly. */
     KILL
 }

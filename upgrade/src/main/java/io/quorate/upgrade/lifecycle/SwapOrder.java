@@ -6,8 +6,8 @@ public enum SwapOrder {
     /** The process is stopped, then binaries and configuration are replaced, then it is started. Used for plain hosts. */
     STOP_INSTALL_START,
     /**
-     * Binaries and configuration are staged without affecting the running process. Once it stops, the platform starts the new one, as with
-     * the pods of a StatefulSet. {@link BrokerLifecycle#start} waits for the new process.
+     * Binaries and configuration are staged without affecting the running process. When that process stops, the platform starts a new
+     * process, as Kubernetes does for the pods of a StatefulSet. {@link BrokerLifecycle#start} waits for the new process.
      */
     INSTALL_STOP_START
 }

@@ -7,8 +7,9 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads and changes the znodes that a migration to KRaft and its rollback need: three fixed paths, and the state of each partition.
- * Implement it with your own client, including the default methods, or use {@link CommandZooKeeper}.
+ * Reads and changes the znodes that a migration to KRaft and its rollback need. These are the three znodes listed in {@link Place} and the
+ * state znode of each partition. Use {@link CommandZooKeeper}, or implement this interface with your own ZooKeeper client. An
+ * implementation should also override the default methods.
  */
 public interface ZooKeeperNodes {
     /** A znode below the {@code chroot} of the cluster. */
@@ -62,13 +63,14 @@ public interface ZooKeeperNodes {
      * Deletes {@link Place#CONTROLLER} or {@link Place#MIGRATION}. Does nothing if it does not exist.
      *
      * @param place the znode to delete
-     * @throws ZooKeeperException if it may still exist
+     * @throws ZooKeeperException if the deletion failed or could not be confirmed
      */
     void delete(Place place);
 
     /**
-     * Reads the {@code id} in {@code /cluster/id}, below the same {@code chroot} as the other znodes. The default returns empty; a
-     * migration can then use only {@code /controller} and {@code /controller_epoch} to detect that ZooKeeper belongs to another cluster.
+     * Reads the {@code id} in {@code /cluster/id}, below the same {@code chroot} as the other znodes. A migration uses this id to verify
+     * that it is connected to the ZooKeeper of the right cluster. The default implementation returns empty. The migration then bases that
+     * check only on {@code /controller} and {@code /controller_epoch}.
      *
      * @return the cluster id, or empty if the znode does not exist
      * @throws ZooKeeperException if it cannot be read
@@ -86,8 +88,11 @@ public interface ZooKeeperNodes {
     record PartitionState(String json, int version) {}
 
     /**
-     * Reads the state znodes of partitions. The default implementation returns no states, so a rollback cannot align the partition epochs.
-     * In that case the rollback is refused if {@link #readClusterId()} is implemented, and otherwise continues with a warning.
+     * Reads the state znodes of partitions. A ZooKeeper controller uses the version of a state znode as the partition epoch. A rollback
+     * must therefore raise each version to at least the partition epoch that the brokers received from KRaft.
+     *
+     * <p>The default implementation returns no states, so a rollback cannot raise the versions. In that case, the rollback is refused if
+     * {@link #readClusterId()} returns an id. Otherwise the rollback continues, and warns that partitions may be unavailable.
      *
      * @param partitions the partitions to read; may be all partitions of the cluster
      * @return the states, without partitions whose znode does not exist
@@ -98,8 +103,9 @@ public interface ZooKeeperNodes {
     }
 
     /**
-     * Writes each state znode once, on condition that it still has the given version. The condition is essential, because a
-     * controller is active meanwhile. The writes are independent of each other. The default writes nothing.
+     * Writes each state znode once, on condition that it still has the given version. The condition is essential, because the active
+     * controller may write the same znodes concurrently. The writes are independent of each other. The default implementation writes
+     * nothing.
      *
      * @param states the new data and the expected version of each znode
      * @return the partitions that were written; a partition is left out if its znode has another version or does not exist

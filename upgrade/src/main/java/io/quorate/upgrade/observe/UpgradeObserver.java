@@ -61,8 +61,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the inputs of an upgrade plan: the cluster, the version of every node, groups, transactions, traffic, and the facts that the hosts
- * report. It changes nothing.
+ * Reads the inputs of an upgrade plan: the cluster, the version of every node, groups, transactions, traffic, and information about each
+ * host, such as its Java version. The observer changes nothing.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -112,9 +112,10 @@ public final class UpgradeObserver {
     }
 
     /**
-     * Observes the cluster once. Blocks for at most a few call timeouts, or longer if nodes do not respond.
+     * Observes the cluster once. This method normally blocks for at most a few times the {@linkplain Builder#callTimeout call timeout}. It
+     * can take longer if nodes do not respond.
      *
-     * @return the survey; data that could not be read is reported as gaps
+     * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -165,11 +166,11 @@ public final class UpgradeObserver {
     }
 
     /**
-     * Observes the cluster as {@link #observe()} does, and also reads the data needed to validate the request's config changes. It asks the
-     * lifecycle whether those changes can be applied.
+     * Observes the cluster as {@link #observe()} does, and also reads the data needed to validate the request's config changes. This method
+     * asks the {@link BrokerLifecycle} whether those changes can be applied.
      *
      * @param request the request that is going to be planned
-     * @return the survey; data that could not be read is reported as gaps
+     * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -376,7 +377,8 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets the lifecycle used to query the hosts. If not set, patch releases, Java versions and deprecated requests are unknown.
+         * Sets the lifecycle used to query the hosts. If not set, the observer cannot determine the nodes' patch releases and Java
+         * versions, or whether clients use deprecated API versions.
          *
          * @param value the lifecycle of the nodes; only its reading methods are called
          * @return this builder
@@ -446,8 +448,8 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Assumes that the principal may describe every topic when Quorate cannot verify this. A run is still refused if topics are known
-         * to be hidden from the principal.
+         * Assumes that the principal is authorized to describe every topic. The assumption applies only if Quorate cannot verify the
+         * authorization. A run is still refused if topics are known to be hidden from the principal.
          *
          * @return this builder
          */

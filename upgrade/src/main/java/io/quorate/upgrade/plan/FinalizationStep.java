@@ -5,7 +5,7 @@ package io.quorate.upgrade.plan;
  * One feature level that is raised once every node runs the new release.
  *
  * @param feature its name, for example {@code metadata.version}
- * @param fromLevel the finalized level now; 0 if it was never finalized
+ * @param fromLevel the current finalized level, or 0 if the feature was never finalized
  * @param toLevel the level to finalize
  * @param reversibility whether it can be lowered again
  * @param note a sentence on the level's purpose, requirements and effects

@@ -29,7 +29,7 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
         ALREADY_UNDER_MIN_ISR,
         /** A replica is out of sync, and the policy requires full replication. */
         UNDER_REPLICATED,
-        /** The controller quorum would lose its majority or the required margin. */
+        /** The controller quorum would lose its majority or the spare voter that {@link RestartPolicy#quorumRule()} requires. */
         QUORUM,
         /** A node is unexpectedly down. */
         NODE_DOWN,
@@ -66,20 +66,12 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
         return of(new UnsafeReason.NotObserved(gap));
     }
 
-    /**
-     * Returns whether waiting may help.
-     *
-     * @return {@code true} if the state of the cluster can change so that the reason goes away
-     */
+    /** {@return whether this reason can go away when the cluster's state changes, so that waiting may help} */
     public boolean mayPass() {
         return kind != Kind.UNKNOWN_NODE;
     }
 
-    /**
-     * Returns the reason as human-readable text.
-     *
-     * @return the observed condition and the remedy
-     */
+    /** {@return the observed condition and the remedy as human-readable text} */
     public String describe() {
         return subject + ": " + saw + " " + remedy;
     }

@@ -6,11 +6,12 @@ import io.quorate.upgrade.lifecycle.ConfigProblem;
 import java.util.List;
 
 /**
- * The facts that the host of a node reports.
+ * Information that is read from a node's host for the checks before an upgrade.
  *
  * @param java the feature version of the Java that the node starts with, for example 17
  * @param configProblems the settings that prevent the target release from starting
- * @param deprecatedRequests the number of requests since the node started that used an API version which Kafka 4.0 no longer supports
+ * @param deprecatedRequests the number of requests that used an API version that Kafka 4.0 no longer supports, counted since the node
+ *     started
  */
 public record HostFacts(
         Observed<Integer> java, Observed<List<ConfigProblem>> configProblems, Observed<Double> deprecatedRequests) {

@@ -10,20 +10,12 @@ public enum NodeRole {
     /** A broker without the KRaft controller role. In ZooKeeper mode every node has this role, including the elected controller. */
     BROKER;
 
-    /**
-     * Returns whether such a node votes in, or could lead, the metadata quorum.
-     *
-     * @return {@code true} for a controller, combined or not
-     */
+    /** {@return whether a node with this role is a KRaft controller, either dedicated or combined} */
     public boolean isController() {
         return this != BROKER;
     }
 
-    /**
-     * Returns whether such a node holds replicas of topics.
-     *
-     * @return {@code true} for a broker, combined or not
-     */
+    /** {@return whether a node with this role is a broker, either dedicated or combined, and can therefore host replicas} */
     public boolean isBroker() {
         return this != CONTROLLER;
     }

@@ -4,8 +4,8 @@ package io.quorate.upgrade.plan;
 import java.util.Objects;
 
 /**
- * The maximum number of nodes that may be down at the same time. This is an upper bound: a wave (a group of nodes that restart together) is
- * never larger than {@link RestartGate} considers safe.
+ * The maximum number of nodes that may be down at the same time. Nodes that restart together form a wave. A wave has fewer nodes than the
+ * maximum if {@link RestartGate} finds that stopping more nodes is unsafe.
  *
  * @param maxNodes the maximum number of nodes per wave; at least 1
  * @param spread which nodes may share a wave

@@ -15,7 +15,10 @@ public enum PreflightCheck {
     VERSIONS,
     /** The release tables contain an upgrade path from the source to the target. */
     PATH,
-    /** No migration from ZooKeeper to KRaft is in progress. The check also covers a migration that only the controllers report. */
+    /**
+     * No migration from ZooKeeper to KRaft is in progress. The check includes the controllers, because brokers in KRaft mode do not report
+     * whether the migration was finalized.
+     */
     MIGRATION,
     /** The target is not a release that is known to be bad. */
     KNOWN_ISSUES,
@@ -43,17 +46,22 @@ public enum PreflightCheck {
     CLIENTS,
     /** No partition can be led by a replica that is out of sync. */
     UNCLEAN_ELECTION,
-    /** Reports conditions that make a controlled shutdown delay producers. */
+    /**
+     * Controlled shutdown is enabled. The check also reports a high {@code replica.fetch.backoff.ms}, which can delay producers when
+     * leaders move.
+     */
     SHUTDOWN,
-    /** Current traffic is not higher than recent traffic. */
+    /** The produce rate in the last 5 minutes is at most 1.5 times the rate in the preceding 55 minutes. */
     TRAFFIC,
     /** Lists the upgrade's assumptions that cannot be verified through the Kafka protocol. */
     ASSUMPTIONS,
-    /** The lifecycle can read the status of every node, and every host has the target release. */
+    /**
+     * The {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} can read the status of every node, and every host has the target release.
+     */
     HOSTS,
     /**
-     * The new settings delete no existing record, and drop no replica. This check is reported only if it fails. Override it to accept the
-     * loss.
+     * The new settings do not cause brokers to delete existing records or to lose replicas. This check is reported only if it fails.
+     * Override it to accept the loss.
      */
     DATA_LOSS,
     /**
@@ -62,11 +70,7 @@ public enum PreflightCheck {
      */
     CLIENT_BREAK;
 
-    /**
-     * Returns the id of the check, as used in overrides and reports.
-     *
-     * @return for example {@code unclean-election}
-     */
+    /** {@return the id of the check as used in overrides and reports, for example {@code unclean-election}} */
     public String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param check the check that produced this finding
  * @param severity the severity of the finding
  * @param saw the observations, with values; one sentence each
- * @param remedy what to do about it; for a passed check, advice or empty
+ * @param remedy how to fix the problem. For a check that passed, this text is either advice or empty
  * @param override the caller's reason for overriding the check, if any; recorded with the run
  */
 public record PreflightFinding(

@@ -18,11 +18,7 @@ public record PreflightReport(List<PreflightFinding> findings) {
         findings = List.copyOf(findings);
     }
 
-    /**
-     * Returns whether the upgrade may start.
-     *
-     * @return {@code true} if nothing blocks it
-     */
+    /** {@return whether the upgrade may start, which is true if no finding blocks it} */
     public boolean isPassed() {
         return findings.stream().noneMatch(PreflightFinding::blocks);
     }
@@ -32,11 +28,7 @@ public record PreflightReport(List<PreflightFinding> findings) {
         return findings.stream().filter(PreflightFinding::blocks).toList();
     }
 
-    /**
-     * Returns the overridden findings, for auditing.
-     *
-     * @return the findings that would block and were overridden
-     */
+    /** {@return the findings that would have blocked the plan but were overridden, for auditing} */
     public List<PreflightFinding> overridden() {
         return findings.stream().filter(found -> found.override().isPresent()).toList();
     }

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whether a set of nodes can be stopped now. Every stop in an upgrade must pass this check on fresh metadata. It delegates to
- * {@link RestartSafety} and adds the brokers that the plan expects, because clusters before Kafka 4.0 do not report fenced brokers. It has
- * no side effects. If a set of running nodes is safe to stop, so is every subset. This type is internal; it is public only because another
- * Quorate package uses it.
+ * Decides whether a set of nodes can be stopped now. Every stop in an upgrade must pass this check on fresh metadata. The check delegates
+ * to {@link RestartSafety} and has no side effects. It needs the list of expected brokers to detect a broker that is down, because clusters
+ * before Kafka 4.0 do not report fenced brokers. If a set of running nodes is safe to stop, so is every subset. This type is internal; it
+ * is public only because another Quorate package uses it.
  *
  * @param era ZooKeeper or KRaft; the quorum is not checked in ZooKeeper mode
- * @param brokers the expected brokers; a missing one counts as down
+ * @param brokers the expected brokers. A broker that is missing from the cluster's metadata is treated as down
  * @param policy the safety policy for stopping nodes
  */
 public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
@@ -33,7 +33,7 @@ public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
      *
      * @param state a fresh cluster state with brokers, topics, topic configs and, in KRaft mode, the quorum
      * @param toStop the nodes to stop; at least one
-     * @param alreadyDown nodes of the same wave that were stopped and are not back in every ISR yet; empty if none
+     * @param alreadyDown nodes of the same {@link Wave} that were stopped and are not back in every ISR yet; empty if none
      * @return the verdict, with every reason that blocks the stop
      * @throws IllegalArgumentException if {@code toStop} is empty
      */

@@ -16,11 +16,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Groups brokers into waves that can restart together, to reduce the number of rounds.
+ * Groups brokers into waves that can restart together, to shorten a rolling restart.
  *
- * <p>A wave is safe if no partition loses more in-sync replicas than it can spare. Finding the fewest waves is a hard hypergraph coloring
- * problem, so two greedy passes run and the better result is used: one in rack order, and one with the most constrained brokers first.
- * Racks are only a hint: every wave is checked against the actual replica assignment.
+ * <p>A wave is safe if every partition keeps the in-sync replicas that the {@link RestartPolicy} requires. Finding the fewest waves is a
+ * hard hypergraph coloring problem, so this class runs two greedy passes and uses the better result. The first pass takes the brokers in
+ * rack order. The second pass starts with the most constrained brokers. Racks are only a hint: every wave is checked against the actual
+ * replica assignment.
  *
  * @param waves broker ids, wave by wave, each in ascending order
  * @param count the number of waves and its lower bound
@@ -32,7 +33,7 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
     }
 
     /**
-     * Finds the waves, for a cluster in which every ISR is full.
+     * Finds the waves, assuming that every replica is in sync.
      *
      * @param state the cluster state, which must include brokers, topics and topic configs
      * @param brokers the brokers to restart

@@ -19,9 +19,9 @@ import java.util.Optional;
 public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange change, List<Wave> waves) {
     /** The purpose of a roll. */
     public enum Purpose {
-        /** Replaces the binaries. In ZooKeeper mode, {@code inter.broker.protocol.version} is pinned to the old version. */
+        /** Replaces the binaries. In ZooKeeper mode, {@code inter.broker.protocol.version} is set to the old version. */
         BINARIES,
-        /** ZooKeeper mode: unpins {@code inter.broker.protocol.version}, so that brokers use the new protocol. Cannot be rolled back. */
+        /** ZooKeeper mode: removes {@code inter.broker.protocol.version}, so that brokers use the new protocol. Cannot be rolled back. */
         PROTOCOL,
         /** ZooKeeper mode: removes {@code log.message.format.version} if it is set and still has an effect. */
         MESSAGE_FORMAT,

@@ -4,11 +4,11 @@ package io.quorate.upgrade.plan;
 import io.quorate.internal.text.Text;
 
 /**
- * How many {@linkplain Wave waves} a roll over the brokers takes.
+ * The number of {@linkplain Wave waves} in one rolling restart of the brokers. A wave is a group of brokers that restart together.
  *
  * @param predicted the number of waves in the plan
- * @param lowerBound the minimum number of waves for any plan, given how many in-sync replicas each partition can spare and the parallelism
- *     limit
+ * @param lowerBound a lower bound on the number of waves in any plan. The bound depends on the {@link Parallelism} limit and on how many
+ *     in-sync replicas each partition can safely lose
  * @param bound an explanation of the lower bound
  */
 public record RoundCount(int predicted, int lowerBound, String bound) {

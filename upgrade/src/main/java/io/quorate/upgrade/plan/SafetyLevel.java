@@ -14,16 +14,16 @@ public enum SafetyLevel {
     /** No node is unexpectedly down, and a majority of the quorum remains caught up. */
     READY_FOR_REQUESTS,
     /**
-     * Every partition that accepts {@code acks=all} writes now continues to accept them. Partitions that are under min ISR already are
-     * ignored, even those with a replica on the nodes being stopped, as long as they keep a leader.
+     * Every partition that accepts {@code acks=all} writes now continues to accept them. A partition that is already under min ISR does not
+     * block the stop, provided that it keeps a leader. This applies even if the partition has a replica on a node that is being stopped.
      */
     HEALTHY_PARTITIONS_STAY_HEALTHY,
     /**
-     * In addition, no partition with a replica on the nodes being stopped is under min ISR already: taking another of its replicas away
-     * would delay its recovery. The default.
+     * In addition to the weaker levels, the nodes being stopped must not host a partition that is already under min ISR. Stopping another
+     * replica would delay the recovery of that partition. This level is the default.
      */
     ALL_PARTITIONS_STAY_HEALTHY,
-    /** In addition, every partition of the cluster has its full ISR. */
+    /** In addition to the weaker levels, every replica in the cluster must be in sync. */
     FULLY_REPLICATED;
 
     /**

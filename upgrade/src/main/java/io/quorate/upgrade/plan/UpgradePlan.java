@@ -31,8 +31,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps of an upgrade or a rolling restart, and whether they can be started. Immutable; planning changes nothing in the cluster.
  *
- * <p>The order of the nodes is a forecast. The order of the roles is fixed. Before every stop, the run decides again which brokers restart
- * together, and checks which controller is active, because that controller restarts last.
+ * <p>A plan consists of {@linkplain Roll rolls}. Each roll is one rolling restart, and is divided into {@linkplain Wave waves} of nodes
+ * that restart together. The {@linkplain NodeRole node roles} always restart in the planned order, but the order of the nodes within a role
+ * may change. Before every stop, the run decides again which brokers restart together. The run also checks which controller is active,
+ * because that controller restarts last.
  */
 public final class UpgradePlan implements Plan {
     private final String clusterId;
@@ -98,11 +100,7 @@ public final class UpgradePlan implements Plan {
         return request;
     }
 
-    /**
-     * Returns the release of every node when the plan was made.
-     *
-     * @return versions by node id; its keys are the node set of the plan
-     */
+    /** {@return the release that each node of the plan ran when the plan was made, by node id} */
     public Map<Integer, DetectedVersion> versions() {
         return versions;
     }
@@ -112,11 +110,7 @@ public final class UpgradePlan implements Plan {
         return path;
     }
 
-    /**
-     * Returns the passes over the nodes, in order. Empty if there is no direct upgrade path.
-     *
-     * @return the rolls
-     */
+    /** {@return the rolling restarts in order; empty if there is no direct upgrade path} */
     public List<Roll> rolls() {
         return rolls;
     }
@@ -176,8 +170,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the config change that the request makes on one node. It combines the changes for every node, for its role and for the node
-     * itself.
+     * Returns the config change that the request makes on one node. The result combines the change for all nodes, the change for the node's
+     * role, and the change for this node alone.
      *
      * @param nodeId the node
      * @return the change; empty for a node that is not restarted
@@ -306,7 +300,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the values that the config changes replace in the brokers' files, as far as the brokers reported them.
+     * Returns the old values of the settings that this plan changes in the brokers' properties files. Only values that the brokers reported
+     * are included.
      *
      * @return the values, keyed by {@code NODE_ID/KEY}; a value is {@code not set} where the file lacks the key
      */
@@ -315,10 +310,13 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the dynamic configs (pins) that the run changes together with the properties files. A pin is a dynamic
-     * {@code log.retention.ms} or {@code log.roll.ms} whose value equals the time set in a broker's file. If brokers share a cluster-wide
-     * pin but their files end up with different times, each changed broker gets a per-broker pin. A plan that an earlier Quorate release
-     * saved changes no pins.
+     * Returns the changes that the run makes to dynamic broker configs, in addition to changing the properties files.
+     *
+     * <p>A pin is a dynamic {@code log.retention.ms} or {@code log.roll.ms} that specifies the same time as a broker's properties file. The
+     * pin would override a new time in the file, so the run changes the pin too. Brokers that share a cluster-wide pin may end up with
+     * different times in their files. In that case, the run sets a per-broker pin on each changed broker.
+     *
+     * <p>The map is empty for a plan that was saved by an earlier Quorate release.
      *
      * @return each change as {@code FROM -> TO} in milliseconds, keyed by {@code cluster/KEY} or {@code NODE_ID/KEY}
      */
@@ -327,7 +325,7 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * {@return a copy of this plan with the given {@link #previousSettings()}; {@code Upgrades.plan} already sets them}
+     * {@return a copy of this plan with the given {@link #previousSettings()}} A plan from {@code Upgrades.plan} already has these values.
      * @param settings the values
      */
     @CheckReturnValue
@@ -411,7 +409,7 @@ public final class UpgradePlan implements Plan {
         }
 
         /**
-         * Sets the roles of the nodes. If not set, only the nodes of the rolls have one.
+         * Sets the roles of the nodes. If not set, the plan knows the roles only of the nodes that it restarts.
          *
          * @param byNode roles by node id
          * @return this builder
@@ -433,7 +431,7 @@ public final class UpgradePlan implements Plan {
         }
 
         /**
-         * Sets the passes over the nodes. If not set, there are none.
+         * Sets the rolling restarts. If not set, there are none.
          *
          * @param value the rolls, in order
          * @return this builder

@@ -29,8 +29,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Plans an upgrade, or a rolling restart: {@code UpgradePlanner.targeting(request).plan(survey)}. The same survey and request give the same
- * plan. Planning has no side effects.
+ * Plans an upgrade, or a rolling restart: {@code UpgradePlanner.targeting(request).plan(survey)}. The {@link UpgradeSurvey} is the observed
+ * state of the cluster. The same survey and request always give the same plan. Planning has no side effects.
  */
 public final class UpgradePlanner {
     private final UpgradeRequest request;

@@ -67,13 +67,13 @@ public final class UpgradeRequest {
     }
 
     /**
-     * Returns a builder for the restart step of a topology change. Each node of that step gets a {@link ConfigChange}, which is validated,
-     * read back and reverted like any other config change. Do not replace the nodes' properties files first, because a revert needs the old
-     * ones.
+     * Returns a builder for the restart step of a topology change. Each node of that step gets a {@link ConfigChange}. As with any config
+     * change, the run validates the new settings, reads them back after the restart, and reverts them if necessary. Do not replace the
+     * nodes' properties files beforehand, because the run needs the old files to revert the change.
      *
      * @param change the topology change; the steps before its restart step must be complete
      * @return the builder, with {@link Builder#onlyNodes} and a change for each node
-     * @throws IllegalArgumentException if the change has no such step
+     * @throws IllegalArgumentException if the change has no restart step
      */
     public static Builder restartFor(TopologyChange change) {
         Set<Integer> nodes = change.nodes(TopologyChange.Action.RESTART);
@@ -133,7 +133,8 @@ public final class UpgradeRequest {
     }
 
     /**
-     * Returns whether {@link Builder#onlyNodes} allows the restart of a node. The rolls of the plan say which nodes are actually restarted.
+     * Returns whether {@link Builder#onlyNodes} allows the restart of a node. {@link UpgradePlan#rolls()} lists the nodes that are actually
+     * restarted.
      *
      * @param nodeId the node
      * @return {@code false} if only other nodes were chosen
@@ -164,7 +165,7 @@ public final class UpgradeRequest {
 
     /** Whether the first node of each role is restarted alone, as a canary. */
     public enum CanaryRule {
-        /** Every roll has canaries, so a release or config that fails to start affects at most one node. */
+        /** The first node of each role restarts alone, so a release or config that fails to start affects at most one node. */
         FIRST_OF_EACH_ROLE,
         /** There are no canaries. */
         NONE
@@ -207,7 +208,7 @@ public final class UpgradeRequest {
 
         /**
          * Sets the exact release that every node runs now. A rollback needs the patch number, which Kafka does not report. The default is
-         * the release that the lifecycle reports.
+         * the release that the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} reports.
          *
          * @param value the release
          * @return this builder
@@ -242,8 +243,8 @@ public final class UpgradeRequest {
         /**
          * Sets the changes to every node's properties file. If not set, only the changes that the upgrade needs are made.
          *
-         * <p>A second call replaces the first, unlike {@link #alsoFinalize}, which adds. To change several settings, put them in one
-         * change: {@code ConfigChange.of(Map.of("num.io.threads", "16", "num.network.threads", "6"), Set.of())}.
+         * <p>Each call replaces the change from the previous call, whereas calls to {@link #alsoFinalize} accumulate. To change several
+         * settings, put them in one change: {@code ConfigChange.of(Map.of("num.io.threads", "16", "num.network.threads", "6"), Set.of())}.
          *
          * @param value the change for all nodes; it replaces the change of an earlier call
          * @return this builder
@@ -254,12 +255,14 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets the changes for the nodes of one role. They take precedence over those for every node. A combined node gets the changes for
-         * {@code BROKER} and {@code CONTROLLER}, and those for {@code COMBINED} take precedence over both. By default, there are no changes
-         * by role. A rolling restart that has a change for a role skips the dedicated controllers that get no change, unless
-         * {@link #onlyNodes} names them.
+         * Sets the changes for the nodes of one role. By default, there are no changes by role. A change for a role takes precedence over
+         * the change for all nodes. A combined node gets the changes for both {@code BROKER} and {@code CONTROLLER}. A change for
+         * {@code COMBINED} takes precedence over both.
          *
-         * @param role the role; the plan is refused if it restarts no such node
+         * <p>If a rolling restart has a change for any role, dedicated controllers that get no change are not restarted. To restart such
+         * controllers anyway, list them in {@link #onlyNodes}.
+         *
+         * @param role the role; the plan is refused if it restarts no node with this role
          * @param value the change, which replaces an earlier one for that role
          * @return this builder
          */
@@ -269,8 +272,9 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets the changes for one node, such as its {@code advertised.listeners}. They take precedence over those for its role and for
-         * every node. The other nodes are still restarted, unless {@link #onlyNodes} excludes them. If not set, there are none.
+         * Sets the changes for one node, such as its {@code advertised.listeners}. This change takes precedence over the change for the
+         * node's role and the change for all nodes. The other nodes are still restarted, unless {@link #onlyNodes} excludes them. By
+         * default, there are no changes for individual nodes.
          *
          * @param nodeId the node; the plan is refused if it does not restart that node
          * @param value the change, which replaces an earlier one for that node
@@ -326,7 +330,8 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Adds a controller that is not a voter yet, or whose quorum cannot be read. If not set, the voters are the controllers.
+         * Adds a controller to the plan. By default, the plan takes its controllers from the quorum's voters. Use this method if a
+         * controller is not a voter yet, or if the quorum cannot be described.
          *
          * @param nodeId its node id
          * @return this builder
@@ -341,7 +346,7 @@ public final class UpgradeRequest {
          * it.
          *
          * @param check the check to override
-         * @param reason why that is acceptable; recorded with the run
+         * @param reason why a failure of the check is acceptable. The reason is recorded with the run
          * @return this builder
          * @throws IllegalArgumentException if the reason is blank
          */

@@ -24,7 +24,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The inputs of an upgrade plan: the cluster state, and the facts that its nodes and clients report. Immutable. */
+/**
+ * The inputs of an upgrade plan: the cluster state, and information about the cluster's nodes and clients. Information about hosts is
+ * available only if the cluster was observed with a {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}. Immutable.
+ */
 public final class UpgradeSurvey {
     private final ClusterState state;
     private final Era era;
@@ -82,7 +85,7 @@ public final class UpgradeSurvey {
     /**
      * Returns a builder.
      *
-     * @param state the cluster state, with all sections
+     * @param state the complete cluster state
      * @param era whether the cluster uses ZooKeeper or KRaft
      * @return the builder
      */
@@ -117,7 +120,7 @@ public final class UpgradeSurvey {
         return protocols;
     }
 
-    /** {@return the facts that the hosts report, by node id; empty without a lifecycle} */
+    /** {@return the information that the hosts report, by node id; empty without a lifecycle} */
     public Map<Integer, HostFacts> hosts() {
         return hosts;
     }
@@ -169,11 +172,7 @@ public final class UpgradeSurvey {
         return topicsAheadOfTheClock;
     }
 
-    /**
-     * Returns the controller broker of a ZooKeeper cluster.
-     *
-     * @return its node id; empty in KRaft mode, or if unknown
-     */
+    /** {@return the id of the broker that is the controller of a ZooKeeper cluster; empty in KRaft mode, or if unknown} */
     public OptionalInt zookeeperController() {
         return zookeeperController;
     }
@@ -182,7 +181,7 @@ public final class UpgradeSurvey {
      * Returns the controllers that run with {@code zookeeper.metadata.migration.enable}. As long as any controller has this setting, the
      * migration from ZooKeeper to KRaft is not finalized.
      *
-     * @return their node ids, with a gap for each controller that did not report the setting
+     * @return their node ids. {@link Observed#gaps()} has an entry for each controller whose setting could not be read
      */
     public Observed<Set<Integer>> migratingControllers() {
         return migratingControllers;
@@ -211,7 +210,7 @@ public final class UpgradeSurvey {
         return oldestRecords;
     }
 
-    /** {@return a builder with everything this survey has} */
+    /** {@return a builder that is initialized with the values of this survey} */
     public Builder toBuilder() {
         Builder builder = new Builder(state, era)
                 .versions(versions)
@@ -288,9 +287,9 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the facts that the hosts report. If not set, there are none.
+         * Sets the information that the hosts report. If not set, the survey has no host information.
          *
-         * @param byNode facts by node id
+         * @param byNode the information by node id
          * @return this builder
          */
         public Builder hosts(Map<Integer, HostFacts> byNode) {
@@ -433,7 +432,8 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the brokers' config values from all sources. If not set, only the effective values in the state are known.
+         * Sets the brokers' config values from all sources. If not set, only the effective values in {@link UpgradeSurvey#state()} are
+         * known.
          *
          * @param byBroker the values of each key, highest precedence first
          * @return this builder
@@ -444,8 +444,8 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets how old the records of each topic are. If not set, the plan only warns of settings that could delete or reject records, and
-         * its run checks those settings before the first stop.
+         * Sets how old the records of each topic are. If not set, the plan only warns of settings that could delete or reject records.
+         * Those settings are then checked when the plan is executed, before the first node is stopped.
          *
          * @param section for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out
          * @return this builder

@@ -54,11 +54,7 @@ public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /**
-     * Returns the wave as human-readable text.
-     *
-     * @return for example {@code broker 4, 7 (rack b)}
-     */
+    /** {@return the wave as human-readable text, for example {@code broker 4, 7 (rack b)}} */
     public String describe() {
         return (kind == Kind.CANARY ? "canary " : "")
                 + role.name().toLowerCase(java.util.Locale.ROOT)

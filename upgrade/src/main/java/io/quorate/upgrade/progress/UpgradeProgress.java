@@ -30,17 +30,13 @@ public record UpgradeProgress(
         nodes = List.copyOf(nodes);
     }
 
-    /** {@return the number of nodes that have completed their restart in the current roll} */
+    /** {@return the number of nodes that have completed their restart in the current pass over the cluster} */
     public int done() {
         return (int)
                 nodes.stream().filter(node -> node.stage() == NodeStage.DONE).count();
     }
 
-    /**
-     * Returns the progress as human-readable text.
-     *
-     * @return a summary line, followed by a line for each node
-     */
+    /** {@return the progress as human-readable text: a summary line, followed by a line for each node} */
     public String describe() {
         return Names.of(phase) + (control == RunControl.RUNNING ? "" : " (" + Names.of(control) + ")") + ", " + done()
                 + " of " + Text.count(nodes.size(), "node") + " done"

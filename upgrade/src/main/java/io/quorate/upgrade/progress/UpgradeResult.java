@@ -19,11 +19,11 @@ import java.util.List;
  *
  * @param outcome how the run ended
  * @param runId the id of the run, unchanged after a resume
- * @param began when this call began
- * @param ended when it ended
+ * @param began when the call that produced this result began
+ * @param ended when that call ended
  * @param reasons why the run stopped, and what to do; empty on success
  * @param warnings problems that did not stop the run
- * @param timings the duration of each node's restart, in order; only restarts that this call completed
+ * @param timings the duration of each node restart that the call completed, in order
  */
 public record UpgradeResult(
         Outcome outcome,
@@ -46,9 +46,12 @@ public record UpgradeResult(
         BLOCKED,
         /** The run was aborted after completing the restarts in progress. Starting the same plan again resumes it. */
         ABORTED,
-        /** This process detached from the run. Nodes may be down: start the same plan again as soon as possible. */
+        /**
+         * This process stopped executing the run without waiting for the restarts in progress. Nodes may be down, so start the same plan
+         * again as soon as possible.
+         */
         DETACHED,
-        /** Another coordinator has taken over. */
+        /** Another process has taken over as the coordinator of the run. */
         FENCED
     }
 
@@ -64,7 +67,7 @@ public record UpgradeResult(
         return outcome == Outcome.ROLLED || outcome == Outcome.FINISHED || outcome == Outcome.ROLLED_BACK;
     }
 
-    /** {@return the duration of this call, excluding earlier attempts of the same run} */
+    /** {@return the duration of the call that produced this result, excluding earlier attempts of the same run} */
     public Duration duration() {
         return Duration.between(began, ended);
     }

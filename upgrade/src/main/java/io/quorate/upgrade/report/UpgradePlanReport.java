@@ -27,8 +27,8 @@ public final class UpgradePlanReport {
     }
 
     /**
-     * Returns the report as an HTML page: preflight results, a timeline of the rolls with their waves by rack, the finalization steps, the
-     * point of no return, and the rollbacks.
+     * Returns the report as an HTML page: preflight results, a timeline of the node restarts by rack, the finalization steps, the point of
+     * no return, and the rollbacks.
      *
      * @return a self-contained HTML document
      */

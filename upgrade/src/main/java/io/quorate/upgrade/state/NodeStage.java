@@ -5,11 +5,11 @@ import io.quorate.upgrade.internal.Names;
 import java.util.Map;
 import java.util.Set;
 
-/** The stages of a node's restart in a roll, in order. */
+/** The stages that a node goes through during a rolling restart, in order. */
 public enum NodeStage {
     /** The node's restart has not begun. */
     WAITING,
-    /** The node is safe to stop, and the intent to stop it is journaled. */
+    /** The node is safe to stop, and the run has recorded in its journal that it will stop the node. */
     SELECTED,
     /** The process is shutting down. */
     STOPPING,
@@ -21,7 +21,7 @@ public enum NodeStage {
     REJOINING,
     /** The node is back in sync and is regaining partition leadership. */
     LEADERS_RETURNING,
-    /** The node has fully recovered and is monitored during the cool-down. */
+    /** The node has fully recovered and is monitored for a period before the run continues. */
     COOLING_DOWN,
     /** The restart is complete. */
     DONE,
@@ -62,11 +62,7 @@ public enum NodeStage {
         };
     }
 
-    /**
-     * Returns the stage as human-readable text.
-     *
-     * @return for example {@code leaders returning}
-     */
+    /** {@return the stage as human-readable text, for example {@code leaders returning}} */
     public String describe() {
         return Names.of(this);
     }

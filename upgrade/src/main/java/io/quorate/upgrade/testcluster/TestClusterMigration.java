@@ -35,8 +35,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * Rehearses a {@link ZooKeeperMigration} on a {@link TestCluster} whose brokers run Kafka 3.9 with ZooKeeper. It supplies the request,
- * controllers that run Kafka 3.9.2, an admin client for those controllers, and the ZooKeeper shell.
+ * Rehearses a {@link ZooKeeperMigration} on a {@link TestCluster} whose brokers run Kafka 3.9 with ZooKeeper. This class supplies the
+ * {@link MigrationRequest}, controllers that run Kafka 3.9.2, an admin client for those controllers, and the ZooKeeper shell.
  *
  * <p>Pass {@link #plan()} to the migration that {@link #using(Upgrades)} returns. Create only one instance for a cluster. Not
  * thread-safe.
@@ -60,7 +60,8 @@ public final class TestClusterMigration {
      *
      * @param cluster a cluster with ZooKeeper
      * @param lifecycle stops and starts its nodes, usually a {@link TestClusterLifecycle}
-     * @param controllers the number of controllers; with fewer than three, the plan accepts that a restart loses the quorum
+     * @param controllers the number of controllers. With fewer than three, the plan allows the quorum to be unavailable while a controller
+     *     restarts
      * @throws IllegalArgumentException if the cluster has no ZooKeeper, or there is no controller
      */
     public TestClusterMigration(TestCluster cluster, BrokerLifecycle lifecycle, int controllers) {
@@ -166,7 +167,7 @@ public final class TestClusterMigration {
     /**
      * Returns the migration, with the lifecycle, journal and settings of the given {@link Upgrades}.
      *
-     * @param upgrades the upgrades of this cluster
+     * @param upgrades the {@code Upgrades} instance for this cluster
      * @return the migration
      */
     public ZooKeeperMigration using(Upgrades upgrades) {

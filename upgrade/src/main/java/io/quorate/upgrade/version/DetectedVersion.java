@@ -4,11 +4,12 @@ package io.quorate.upgrade.version;
 import java.util.Optional;
 
 /**
- * The detected Kafka version of one node. An unknown version is never guessed: a plan can still be made, but no feature level is finalized.
+ * The detected Kafka version of one node. Quorate never guesses a version. If a node's version is unknown, a plan can still be made, but no
+ * feature level is finalized.
  *
  * @param nodeId the node
  * @param line the minor release, or empty if unknown
- * @param exact the release with its patch number, which the lifecycle may report but the Kafka protocol does not
+ * @param exact the release with its patch number, if the node's host reports it. The Kafka protocol does not expose the patch number
  * @param evidence how the version was determined, or why it is unknown
  */
 public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<KafkaVersion> exact, String evidence) {
@@ -59,11 +60,7 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
         return new DetectedVersion(nodeId, Optional.empty(), Optional.empty(), why);
     }
 
-    /**
-     * Returns the version as human-readable text.
-     *
-     * @return for example {@code 4.3.1}, {@code 4.3.x} or {@code unknown}
-     */
+    /** {@return the version as human-readable text, for example {@code 4.3.1}, {@code 4.3.x} or {@code unknown}} */
     public String describe() {
         return exact.map(KafkaVersion::toString)
                 .or(() -> line.map(found -> found + ".x"))

@@ -3,8 +3,11 @@ package io.quorate.upgrade.version;
 
 /** A cluster's metadata mode, ZooKeeper or KRaft, which determines how it is upgraded. */
 public enum Era {
-    /** ZooKeeper mode: {@code inter.broker.protocol.version} is pinned for a first roll and raised in a second. */
+    /**
+     * ZooKeeper mode. A first rolling restart replaces the binaries and keeps the old {@code inter.broker.protocol.version}. A second
+     * rolling restart raises the protocol version.
+     */
     ZOOKEEPER,
-    /** KRaft mode: binaries are rolled once, then feature levels are finalized. */
+    /** KRaft mode. One rolling restart replaces the binaries, and then feature levels are finalized. */
     KRAFT
 }

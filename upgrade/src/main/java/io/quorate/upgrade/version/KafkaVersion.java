@@ -50,11 +50,7 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
                 Integer.parseInt(form.group(1)), Integer.parseInt(form.group(2)), Integer.parseInt(form.group(3)));
     }
 
-    /**
-     * Returns the minor release that this is a patch of.
-     *
-     * @return for example 4.3 for version 4.3.1
-     */
+    /** {@return the minor release that this version belongs to, for example 4.3 for version 4.3.1} */
     public ReleaseLine line() {
         return new ReleaseLine(major, minor);
     }

@@ -73,7 +73,8 @@ public record KnownIssue(
     /**
      * Returns whether this issue affects an upgrade.
      *
-     * @param oldest the oldest release that any node runs; empty if unknown, which counts as affected
+     * @param oldest the oldest release that any node runs, or empty if unknown. An unknown release is assumed to be old enough to be
+     *     affected
      * @param target the release
      * @param in whether the cluster uses ZooKeeper or KRaft
      * @return {@code true} if it is affected

@@ -6,7 +6,8 @@ package io.quorate.upgrade.version;
  *
  * @param level the numeric feature level
  * @param name the version name, for example {@code 4.3-IV0}
- * @param changesMetadata {@code true} if it writes records that older releases cannot read, which prevents a downgrade below this level
+ * @param changesMetadata {@code true} if this level introduces metadata records that older releases cannot read. A downgrade below such a
+ *     level is not possible
  */
 public record MetadataVersion(int level, String name, boolean changesMetadata) {
     @Override

@@ -55,7 +55,7 @@ public final class ReleaseTable {
         return new Builder();
     }
 
-    /** {@return a builder with everything this table has} */
+    /** {@return a builder that is initialized with the entries of this table} */
     public Builder toBuilder() {
         Builder builder = new Builder();
         releases.values().forEach(builder::release);
@@ -66,10 +66,10 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns the facts about a minor release.
+     * Returns the protocol, feature and Java versions that a minor release supports.
      *
      * @param line the minor release
-     * @return the facts, or empty if it is not in the table
+     * @return the supported versions, or empty if the release is not in the table
      */
     public Optional<ReleaseFacts> release(ReleaseLine line) {
         return Optional.ofNullable(releases.get(line));
@@ -189,10 +189,11 @@ public final class ReleaseTable {
         private Builder() {}
 
         /**
-         * Adds or replaces a minor release. A release that is not in the table cannot be an upgrade target. The exception is a later minor
-         * release of the newest major version, which is planned like the newest known release.
+         * Adds or replaces a minor release. A release that is not in the table cannot be an upgrade target. The exception is a newer minor
+         * release that has the same major version as the newest release in the table. The planner assumes that such a release has the same
+         * requirements as the newest release in the table.
          *
-         * @param facts the facts about the release
+         * @param facts the release and the versions that it supports
          * @return this builder
          */
         public Builder release(ReleaseFacts facts) {

@@ -39,7 +39,7 @@ public final class UpgradePaths {
      *
      * @param from the cluster's current versions
      * @param to the target release
-     * @return the path; it is also {@code Forbidden} if there is too little information to confirm that a path exists
+     * @return the path. The result is {@code Forbidden} if no path exists, or if there is too little information to confirm a path
      */
     public UpgradePath find(PathQuery from, KafkaVersion to) {
         List<ReleaseLine> lines = from.nodes().values().stream()

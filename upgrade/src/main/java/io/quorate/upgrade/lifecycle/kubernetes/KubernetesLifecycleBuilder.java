@@ -39,7 +39,8 @@ public final class KubernetesLifecycleBuilder {
      * Adds a StatefulSet with {@code updateStrategy: OnDelete}. If no StatefulSet is added, {@link #build()} fails.
      *
      * @param name its name
-     * @param firstNodeId {@code node.id} of its first pod, whose ordinal is {@code spec.ordinals.start} or 0; the other ids are consecutive
+     * @param firstNodeId the {@code node.id} of the first pod. The following pods have consecutive ids. The first pod has the ordinal
+     *     {@code spec.ordinals.start}, which is 0 by default
      * @return this builder
      * @throws IllegalArgumentException if another StatefulSet starts at that id
      */
@@ -53,8 +54,8 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Adds a StatefulSet whose node ids are not consecutive, such as those of one rack. For generated manifests,
-     * {@code KubernetesManifests.statefulSets()} returns the ids.
+     * Adds a StatefulSet whose node ids are not consecutive, such as a StatefulSet that contains the brokers of one rack. For generated
+     * manifests, {@code KubernetesManifests.statefulSets()} returns the ids.
      *
      * @param name its name
      * @param nodeIds {@code node.id} of each pod, in the order of ordinals
@@ -91,7 +92,7 @@ public final class KubernetesLifecycleBuilder {
      * Sets the mapping from release to image. By default, the release in the current image's tag is replaced, and the registry, name and
      * variant are kept.
      *
-     * @param newImage returns the image of a release; not called for a rollback, which restores the previous image
+     * @param newImage a function that returns the image for a release. A rollback restores the previous image without calling the function
      * @return this builder
      */
     public KubernetesLifecycleBuilder image(Function<KafkaVersion, String> newImage) {

@@ -29,8 +29,8 @@ import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Reads everything that is needed to plan a migration from ZooKeeper to KRaft, in any phase. It changes nothing, and is
- * thread-safe. You close {@code Admin}; the observer opens and closes its own clients for the controllers.
+ * Reads everything that is needed to plan a migration from ZooKeeper to KRaft, in any phase. It changes nothing, and is thread-safe. The
+ * caller must close the {@code Admin} client for the brokers. The observer opens and closes its own clients for the controllers.
  */
 public final class MigrationObserver {
     private final Builder settings;
@@ -52,9 +52,10 @@ public final class MigrationObserver {
     }
 
     /**
-     * Reads the brokers, the controllers and ZooKeeper. Blocks for a few call timeouts at most, longer if nodes do not respond.
+     * Reads the brokers, the controllers and ZooKeeper. This method normally blocks for at most a few times the
+     * {@linkplain Builder#callTimeout call timeout}. It can take longer if nodes do not respond.
      *
-     * @return the survey; data that could not be read is reported as gaps
+     * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -149,7 +150,7 @@ public final class MigrationObserver {
     }
 
     /**
-     * Queries each node only for the indicators that determine the migration phase.
+     * Queries each node only for the state that determines the migration phase.
      *
      * @param brokers the ids of the cluster's brokers; those that do not respond are reported in {@link MigrationSigns#unseen()}
      * @return the migration state that each node reports
@@ -213,7 +214,8 @@ public final class MigrationObserver {
         }
 
         /**
-         * Sets the ZooKeeper client. If not set, leftovers of an earlier attempt are not detected, and the migration cannot be started.
+         * Sets the ZooKeeper client. If not set, znodes left over from an earlier migration are not detected, and the migration cannot be
+         * started.
          *
          * @param value the client; used only for reading
          * @return this builder
@@ -248,8 +250,8 @@ public final class MigrationObserver {
         }
 
         /**
-         * Assumes that the principal may describe every topic when Quorate cannot verify this. A run is still refused if topics are known
-         * to be hidden from the principal.
+         * Assumes that the principal is authorized to describe every topic. The assumption applies only if Quorate cannot verify the
+         * authorization. A run is still refused if topics are known to be hidden from the principal.
          *
          * @return this builder
          */

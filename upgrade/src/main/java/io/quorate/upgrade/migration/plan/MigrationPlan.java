@@ -61,11 +61,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
         return new MigrationSettings(request, survey.settings());
     }
 
-    /**
-     * Returns the {@code inter.broker.protocol.version} that brokers and controllers use during the migration.
-     *
-     * @return for example {@code 3.9}
-     */
+    /** {@return the {@code inter.broker.protocol.version} that all nodes use during the migration, for example {@code 3.9}} */
     public String protocol() {
         return MigrationPreflight.BRIDGE.toString();
     }

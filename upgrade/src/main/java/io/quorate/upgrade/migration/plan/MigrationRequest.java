@@ -49,11 +49,7 @@ public final class MigrationRequest {
         return new TreeMap<>(controllers);
     }
 
-    /**
-     * Returns the value of {@code controller.quorum.voters}.
-     *
-     * @return for example {@code 3000@c0:9093,3001@c1:9093}
-     */
+    /** {@return the value of {@code controller.quorum.voters}, for example {@code 3000@c0:9093,3001@c1:9093}} */
     public String voters() {
         return controllers().entrySet().stream()
                 .map(one -> one.getKey() + "@" + one.getValue())
@@ -191,7 +187,7 @@ public final class MigrationRequest {
          * Overrides a preflight check. By default, a failed check blocks the migration.
          *
          * @param check the check to override
-         * @param reason why that is acceptable; recorded with the run
+         * @param reason why a failure of the check is acceptable. The reason is recorded with the run
          * @return this builder
          * @throws IllegalArgumentException if the reason is blank
          */

@@ -13,7 +13,8 @@ import java.util.TreeSet;
 
 /**
  * Describes how the settings of each node change from phase to phase. A rollback normally restores the saved properties files.
- * {@link #backToMigration} and {@link #backToZooKeeper} are for a migration that was started without Quorate, where no files were saved.
+ * {@link #backToMigration} and {@link #backToZooKeeper} are for a migration that was started without Quorate. Such a migration has no saved
+ * files.
  */
 public final class MigrationSettings {
     /** The config key that enables migration on a node. */
@@ -114,8 +115,9 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns the change that switches a broker from KRaft mode back into migration mode if its former settings were not saved. The
-     * {@code zookeeper.*} and {@code password.encoder.secret} settings are copied from the request's controller settings.
+     * Returns the change that switches a broker from KRaft mode back into migration mode. Use this change if the broker's former settings
+     * were not saved. The {@code zookeeper.*} and {@code password.encoder.secret} settings are copied from the request's controller
+     * settings.
      *
      * @param nodeId the broker id
      * @param protocol the {@code inter.broker.protocol.version}, which is the minor release that all nodes run
@@ -145,7 +147,8 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns the change that switches a broker from migration mode back into ZooKeeper mode if its former settings were not saved.
+     * Returns the change that switches a broker from migration mode back into ZooKeeper mode. Use this change if the broker's former
+     * settings were not saved.
      *
      * @return the change
      */
@@ -158,7 +161,8 @@ public final class MigrationSettings {
     /**
      * Returns the brokers' ZooKeeper connection string.
      *
-     * @return {@code zookeeper.connect} of the brokers, or else of the request's controller settings; an empty string if neither has it
+     * @return the brokers' {@code zookeeper.connect}. If the brokers do not have this setting, the value is taken from the request's
+     *     controller settings. If it is missing there too, the result is an empty string
      */
     public String zooKeeper() {
         String seen = any(CONNECT);

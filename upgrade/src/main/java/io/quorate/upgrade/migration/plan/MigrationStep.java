@@ -19,7 +19,7 @@ public enum MigrationStep {
     AWAIT_COPY("wait until the metadata is copied"),
     /** Brokers restart in KRaft mode, one by one. */
     ENTER_KRAFT("restart each broker in KRaft mode"),
-    /** Controllers restart without ZooKeeper, the active one last. */
+    /** Controllers restart without ZooKeeper. The active controller restarts last. */
     FINALIZE("restart each controller without ZooKeeper; this cannot be rolled back"),
     /** Rollback: brokers in KRaft mode restart in migration mode. */
     BACK_TO_MIGRATION("restart each KRaft broker in migration mode"),
@@ -41,7 +41,7 @@ public enum MigrationStep {
      *
      * @param signs the migration state that each node reports
      * @param phase the phase derived from {@code signs}
-     * @return the step, or empty if the cluster has reached or passed that phase
+     * @return the step, or empty if the cluster has reached or passed the dual-write phase
      */
     public static Optional<MigrationStep> forward(MigrationSigns signs, MigrationPhase phase) {
         return switch (phase) {

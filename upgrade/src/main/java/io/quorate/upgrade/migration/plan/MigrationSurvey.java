@@ -18,8 +18,9 @@ import java.util.TreeSet;
  * @param cluster the cluster state that the brokers report
  * @param signs the migration state that each node reports
  * @param settings the static settings of the brokers, by node id
- * @param obstacle the reason why the migration can be neither started, finalized nor rolled back, if there is one. For example, the
- *     lifecycle does not support migrations, or ZooKeeper or the controller quorum belongs to another cluster
+ * @param obstacle a problem that prevents Quorate from starting, finalizing and rolling back the migration, if there is such a problem. For
+ *     example, the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} does not support migrations, or ZooKeeper or the controller quorum
+ *     belongs to another cluster
  * @param note the data of the {@code /migration} znode, if it exists
  */
 public record MigrationSurvey(

@@ -14,13 +14,13 @@ import java.util.Optional;
 
 /**
  * The plan that takes a ZooKeeper cluster to Kafka 4. It has three parts: an upgrade to the bridge release 3.9.2, the migration to KRaft,
- * and an upgrade to the target. You can stop after any of them, and each is planned from the state of the cluster at that time. Immutable;
- * planning changes nothing.
+ * and an upgrade to the target. You can stop after any part. Each part is planned from the state that the cluster has after the previous
+ * part. Immutable; planning changes nothing.
  *
  * @param target the release to upgrade to
  * @param part which part is next
  * @param upgrade the next upgrade, either to the bridge release or to the target; empty if the migration is next
- * @param migration the migration plan; if it is blocked now, the upgrade to the bridge release may remove the cause
+ * @param migration the migration plan. A preflight check that blocks this plan now may pass after the upgrade to the bridge release
  */
 public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> upgrade, MigrationPlan migration) {
     /** The parts, in order. */
@@ -90,20 +90,12 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
         return next(part, target);
     }
 
-    /**
-     * Returns whether the next part may begin.
-     *
-     * @return {@code false} if its preflight blocks it; {@link #describe} says why
-     */
+    /** {@return whether the next part may begin. If a preflight check blocks that part, {@link #describe} gives the reason} */
     public boolean isExecutable() {
         return upgrade.map(UpgradePlan::isExecutable).orElseGet(migration::isExecutable);
     }
 
-    /**
-     * Returns the plan as human-readable text.
-     *
-     * @return the parts, and the plan of the next one
-     */
+    /** {@return human-readable text that lists the parts and shows the plan for the next part} */
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.add("From ZooKeeper to " + target + ", in three parts; you can stop after each:");

@@ -12,11 +12,7 @@ public enum BrokerMode {
     /** The broker uses the KRaft quorum ({@code process.roles}). */
     KRAFT;
 
-    /**
-     * Returns the mode as human-readable text.
-     *
-     * @return for example {@code migration mode}
-     */
+    /** {@return the mode as human-readable text, for example {@code migration mode}} */
     public String describe() {
         return switch (this) {
             case ZOOKEEPER -> "ZooKeeper mode";

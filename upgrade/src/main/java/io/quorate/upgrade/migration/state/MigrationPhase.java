@@ -10,12 +10,12 @@ public enum MigrationPhase {
             1,
             "controllers are running and waiting for the brokers",
             "Stop the controllers and wipe their storage. No broker restarts."),
-    /** Some brokers are in migration mode. The metadata is copied once all of them are. */
+    /** Some brokers are in migration mode. The metadata is copied once every broker is in migration mode. */
     ENTERING(
             2,
             "some brokers have restarted with zookeeper.metadata.migration.enable",
             "These brokers restart with their original settings, then the controllers are removed."),
-    /** The metadata is copied. The KRaft controller is active and also writes all metadata to ZooKeeper. */
+    /** The metadata has been copied to KRaft. The KRaft controller is active and also writes all metadata to ZooKeeper. */
     COPIED(
             3,
             "the metadata is copied; the KRaft controller is active and also writes to ZooKeeper",
@@ -46,29 +46,17 @@ public enum MigrationPhase {
         this.rollback = rollback;
     }
 
-    /**
-     * Returns a description of the rollback from this phase.
-     *
-     * @return a sentence or two
-     */
+    /** {@return one or two sentences that describe the rollback from this phase} */
     public String rollback() {
         return rollback;
     }
 
-    /**
-     * Returns whether the cluster can still be rolled back to ZooKeeper.
-     *
-     * @return {@code true} in all phases but the last
-     */
+    /** {@return whether the cluster can still be rolled back to ZooKeeper, which is true in every phase except {@link #FINALIZED}} */
     public boolean canRollBack() {
         return this != FINALIZED;
     }
 
-    /**
-     * Returns the phase as human-readable text.
-     *
-     * @return its number, 0 to 6, and a description
-     */
+    /** {@return the phase as human-readable text, with its number (0 to 6) and a description} */
     public String describe() {
         return "phase " + number + ": " + description;
     }

@@ -11,14 +11,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The state that each node reports about itself during a migration. Cluster-wide answers are unreliable during a migration, because they
- * depend on which broker is asked.
+ * The state that each node reports about itself during a migration. Each node is queried separately, because brokers can describe the
+ * cluster differently during a migration.
  *
  * @param brokers the mode of each broker that responded
  * @param controllers each controller that responded, and whether it runs with {@code zookeeper.metadata.migration.enable}
  * @param state {@code ZkMigrationState} of the active controller, if JMX is available: 1 means dual write, 2 means waiting, and 3 means
  *     finalized
- * @param copied whether the controllers know the topics of the brokers; empty if that could not be determined
+ * @param copied whether the topic metadata has been copied from ZooKeeper to the KRaft controllers; empty if that could not be determined
  * @param unseen nodes that did not respond, each with the reason
  */
 public record MigrationSigns(

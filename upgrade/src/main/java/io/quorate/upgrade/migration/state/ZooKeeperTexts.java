@@ -16,7 +16,7 @@ public final class ZooKeeperTexts {
     /**
      * Returns the active controller.
      *
-     * @param controller the text of {@code /controller}; empty if there is none
+     * @param controller the text of {@code /controller}, or an empty string if the znode does not exist
      * @return the id of a broker or of a controller
      */
     public static OptionalInt controller(String controller) {
@@ -25,10 +25,10 @@ public final class ZooKeeperTexts {
     }
 
     /**
-     * Returns the metadata log offset up to which ZooKeeper is in sync. The active controller writes it after every change, including
-     * changes that do not affect ZooKeeper (see {@code KRaftMigrationDriver} in Kafka 3.9.2).
+     * Returns the metadata log offset up to which ZooKeeper is in sync. The active controller writes this offset after every change,
+     * including changes that do not affect ZooKeeper (see {@code KRaftMigrationDriver} in Kafka 3.9.2).
      *
-     * @param migration the text of {@code /migration}; empty if there is none
+     * @param migration the text of {@code /migration}, or an empty string if the znode does not exist
      * @return the offset; empty before the metadata was copied
      */
     public static OptionalLong copiedUpTo(String migration) {
