@@ -3,7 +3,7 @@ package io.quorate.reassignment.plan;
 
 /** The reason for a move. If several apply, the first is reported. */
 public enum MoveReason {
-    /** The caller named the target. */
+    /** The request lists the target replicas explicitly. */
     EXPLICIT,
     /** A replica is on a broker that is decommissioned, is replaced or is offline. */
     BROKER_LEAVES,
@@ -13,9 +13,9 @@ public enum MoveReason {
     REPLICATION_FACTOR_LOWERED,
     /** The partition's replicas were not spread over racks as the {@link RackRule} requires. */
     RACKS,
-    /** A new broker gets its share. */
+    /** A new broker gets its share of the replicas. */
     NEW_BROKER,
-    /** A broker held more than its share, or another less. */
+    /** The move evens out the load, because a broker had more or less than its share. */
     BALANCE,
     /** Only the order of the replicas changes, so that another replica leads. No data is copied. */
     LEADERSHIP

@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * The status of a move, derived only from the cluster state.
  *
- * @deprecated runs report the state of each move: {@link io.quorate.reassignment.progress.MoveState}
+ * @deprecated use {@link io.quorate.reassignment.progress.MoveState}, which a running reassignment reports for each move
  */
 @Deprecated
 public enum MoveStatus {
@@ -29,7 +29,7 @@ public enum MoveStatus {
      * @param move the move
      * @param partition the observed partition
      * @param ongoing its ongoing reassignment, if there is one
-     * @return the status; the order of replicas does not count
+     * @return the status, which does not depend on the order of the replicas
      */
     public static MoveStatus of(PartitionMove move, Partition partition, Optional<OngoingReassignment> ongoing) {
         if (ongoing.isPresent()) {

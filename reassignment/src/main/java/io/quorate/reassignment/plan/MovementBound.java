@@ -4,18 +4,19 @@ package io.quorate.reassignment.plan;
 import java.util.List;
 
 /**
- * How much a plan moves, and the least that any plan with the same balance could move.
+ * The number of replicas and bytes that a plan moves, with a lower bound for each. No plan that achieves the same balance can move less
+ * than the lower bound. Even the best plan may have to move more.
  *
  * <p>The request's {@link PlacementStrategy} defines the balance. By default, the balance covers the spread of each topic and the replica
- * count of each broker; the bound on bytes also covers the brokers' disk usage. No plan can move less than this bound, but even the best
- * plan may have to move more. With {@link PlacementStrategy#TOTALS_ONLY}, the balance covers only each broker's total. A plan that balances
- * these totals by replica count reaches the bound, unless a warning says otherwise.
+ * count of each broker. For the lower bound on bytes, the balance also covers the brokers' disk usage. With
+ * {@link PlacementStrategy#TOTALS_ONLY}, the balance covers only each broker's total over all topics. If that strategy balances replica
+ * counts, the number of moves equals the lower bound, unless the plan has a warning that says otherwise.
  *
- * @param moves replicas that are copied to a broker that had none of that partition, or, with {@link ReassignmentGoal.EvenLogDirs}, to
- *     another log dir; reordering does not count
- * @param movesLowerBound no plan that keeps the same rules and balance moves fewer replicas
+ * @param moves the number of replicas that are copied to another broker. With {@link ReassignmentGoal.EvenLogDirs}, this is the number of
+ *     replicas that are copied to another log dir. A change of replica order is not counted
+ * @param movesLowerBound a lower bound on the replicas moved by any plan with the same rules and balance
  * @param bytes the bytes of the replicas that are copied, as far as sizes are known
- * @param bytesLowerBound no plan that keeps the same rules and balance moves fewer bytes; 0 where none was derived
+ * @param bytesLowerBound a lower bound on the bytes moved by any such plan, or 0 if no bound was computed
  * @param proof where the bound comes from
  * @param cut the brokers that the proof refers to, in ascending order; may be empty
  */
@@ -23,14 +24,15 @@ public record MovementBound(
         long moves, long movesLowerBound, long bytes, long bytesLowerBound, Proof proof, List<Integer> cut) {
     /** Where a lower bound comes from. */
     public enum Proof {
-        /** The sum of replicas that cannot stay where they are, and of new replicas. */
+        /** The bound is the number of replicas that must leave their brokers, plus the number of new replicas. */
         FORCED,
         /** Brokers hold more than the balance allows: the excess must move off them. */
         OVERFLOW,
         /** Brokers hold less than the balance requires: the deficit must move to them. */
         UNDERFLOW,
         /**
-         * The excess or deficit is counted per rack if the rack rule fixes each rack's replica count, or per topic if topics are spread.
+         * The bound adds up the brokers' surplus or missing replicas separately for each rack or topic. Racks are used if the
+         * {@link RackRule} determines each rack's replica count. Topics are used if the plan spreads each topic over the brokers.
          */
         POOLS,
         /** The bound is the exact optimum of the placement as a network flow problem. The dual solution proves it. */

@@ -7,10 +7,10 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The replicas of one partition before and after.
+ * The replicas of one partition before and after a reassignment.
  *
  * @param partition the partition
- * @param from the replicas before, the preferred leader first; what a rollback would restore, order included
+ * @param from the replicas before the move, with the preferred leader first. A rollback restores this list in the same order
  * @param to the replicas after, the preferred leader first
  */
 public record PartitionMove(TopicPartition partition, List<Integer> from, List<Integer> to) {
@@ -38,11 +38,7 @@ public record PartitionMove(TopicPartition partition, List<Integer> from, List<I
         return from.stream().filter(node -> !to.contains(node)).toList();
     }
 
-    /**
-     * Returns whether no replica is added or removed. Kafka applies such a move at once and copies nothing.
-     *
-     * @return {@code true} if only the order changes, or nothing
-     */
+    /** {@return whether no replica is added or removed} The order may change. Kafka applies such a move at once and copies nothing. */
     public boolean isReorder() {
         return Set.copyOf(from).equals(Set.copyOf(to));
     }

@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker as the planner sees it.
+ * The description of a broker that {@link ReassignmentPlanner} uses to place replicas.
  *
  * @param id its node id
  * @param rack its rack, or {@code null} if it has none; brokers without a rack count as one shared rack

@@ -13,8 +13,8 @@ public enum PlacementStrategy {
      */
     SPREAD_TOPICS,
     /**
-     * Balances only the brokers' totals of the {@link BalanceWeight}, and copies as little as possible. With {@link BalanceWeight#COUNT},
-     * this strategy moves the smallest partitions, so a new broker may get no traffic.
+     * Balances only each broker's total load over all topics, as measured by the {@link BalanceWeight}. The plan copies as little data as
+     * possible. With {@link BalanceWeight#COUNT}, this strategy moves the smallest partitions, so a new broker may get no traffic.
      */
     TOTALS_ONLY,
     /**

@@ -102,7 +102,7 @@ public sealed interface PlanProblem extends Finding {
      * Replicas cannot be placed without exceeding the free disk space or a limit set in the request.
      *
      * @param broker the broker that is full, or -1 if all are
-     * @param reason which limit, with values, and what to do
+     * @param reason the limit that would be exceeded, the values involved, and the remedy
      */
     record NoRoom(int broker, String reason) implements PlanProblem {
         @Override

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  *
  * @param findings the errors in the plan, each with the values involved; empty if its figures are correct and it violates no rule
  * @param drift the changes in the cluster since the plan was made; empty if there are none
- * @param recomputed the recounted moves and bytes, with lower bounds derived from the brokers in {@link MovementBound#cut()}
+ * @param recomputed the number of moves and bytes as the check counted them. The lower bounds are computed again from the brokers that the
+ *     plan lists in {@link MovementBound#cut()}
  */
 public record PlanVerification(List<String> findings, List<String> drift, MovementBound recomputed) {
     /** Copies the lists. */

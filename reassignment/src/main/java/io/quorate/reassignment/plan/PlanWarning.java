@@ -7,7 +7,7 @@ import io.quorate.result.Finding;
  * A warning to review before executing a plan.
  *
  * @param kind the category
- * @param text one or two sentences, with values and what to do
+ * @param text one or two sentences that give the values involved and the remedy
  */
 public record PlanWarning(Kind kind, String text) implements Finding {
     /**
@@ -22,7 +22,7 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         MIN_ISR,
         /** A broker holds more replicas than is advisable. */
         REPLICAS_PER_BROKER,
-        /** After the moves, brokers are further from their share than the policy aims for. */
+        /** After the moves, the brokers are less evenly loaded than the {@link MovementPolicy} aims for. */
         BALANCE,
         /** The only live replica of a partition moves, so the partition has no redundancy during the copy. */
         SINGLE_REPLICA,
@@ -37,15 +37,21 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         BUDGET,
         /** The traffic rates are incomplete, or were not used. */
         TRAFFIC,
-        /** Reassignments were in flight, and the plan counts them as finished. */
+        /** Reassignments were in flight, and the plan assumes that they will complete. */
         IN_FLIGHT,
-        /** The run would be refused now, because another tool has claimed one of its brokers, or claims are unreadable. */
+        /**
+         * The plan could not be executed now. Either another tool has a {@linkplain io.quorate.cluster.Claim claim} on a broker in the
+         * plan, or the claims could not be read. A claim is a marker that shows that a tool is working on the broker.
+         */
         CLAIMED,
         /** The plan can trigger a bug that the Kafka release of some of its brokers may have. */
         KAFKA_BUG,
-        /** A receiving broker keeps fewer records than the current leader, accepts only smaller records, or lacks tiered storage. */
+        /**
+         * A broker that receives a partition is configured differently from the current leader. The broker retains fewer records, has a
+         * lower maximum record size, or lacks tiered storage.
+         */
         RECEIVER_SETTINGS,
-        /** The advice to reduce retention does not apply to tiered topics. */
+        /** Some topics use tiered storage. The plan's advice to reduce retention does not apply to these topics. */
         TIERED_STORAGE
     }
 

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  *
  * <ul>
  *   <li>{@code Decommission}, {@code ReplaceBroker} and {@code EvacuateLeadership} are refused, unless the hidden topics are known and the
- *       request's filter excludes all of them.
+ *       request's {@linkplain ReassignmentRequest.Builder#topics topic filter} excludes all of them.
  *   <li>{@code RelieveBrokers}, {@code RelieveDisks}, {@code EvenLogDirs} and {@code EmptyLogDir} are refused.
  *   <li>{@code ExplicitTarget}, {@code MoveTopics}, and {@code ChangeReplicationFactor} for named topics are allowed. {@code MoveTopics}
  *       does not complete if one of its own topics is hidden.
@@ -56,8 +56,8 @@ public sealed interface ReassignmentGoal {
     /**
      * Moves all replicas off brokers, which may be dead. Name all lost brokers in one goal, because an offline broker that is not named
      * keeps its replicas. Before Kafka 4.3, a partition that keeps an offline replica cannot finish moving until that broker is back. If
-     * the partition is also below {@code min.insync.replicas}, its move could not be cancelled either, so a plan that is made from an
-     * observed cluster state is refused. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     * the partition is also below {@code min.insync.replicas}, its move cannot be cancelled either. The planner therefore refuses such a
+     * move when it plans from an observed cluster state. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      *
      * @param brokers the node ids of the brokers to remove
      */
@@ -73,8 +73,8 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Replaces a broker: each of its replicas moves to the replacement, which also takes over its preferred
-     * leadership. If the replacement cannot take a replica (it already hosts one, or the rack rule forbids it), another broker does.
+     * Replaces a broker: each of its replicas moves to the replacement, which also takes over its preferred leadership. A replica moves to
+     * another broker instead if the replacement already hosts that partition, or if the {@link RackRule} forbids the move.
      *
      * @param broker the node id of the broker to remove
      * @param replacement the node id of the new broker
@@ -98,7 +98,7 @@ public sealed interface ReassignmentGoal {
      * offline replicas, then out-of-sync replicas, then replicas that share a rack, and then replicas on the fullest broker. The preferred
      * leader is never removed while it is live. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      *
-     * @param replicationFactor for topics that {@code byTopic} does not name; 0 leaves them unchanged
+     * @param replicationFactor the replication factor of topics that {@code byTopic} does not name; 0 leaves them unchanged
      * @param byTopic the replication factors of individual topics
      */
     record ChangeReplicationFactor(int replicationFactor, Map<String, Integer> byTopic) implements ReassignmentGoal {
@@ -130,10 +130,13 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves replicas off the fullest brokers until none holds more than a multiple of its share of bytes. It moves nothing else, and copies
-     * as few bytes as possible. If no broker's excess bytes would shrink by more than the minimum gain that {@link EvenLogDirs} describes,
-     * the plan is empty and has a warning. If a plan warns that a broker stays above the limit, a second plan may relieve it further,
-     * because the search does not try every way to pack large replicas.
+     * Moves replicas off the fullest brokers until no broker stores more than a given multiple of its fair share of the bytes. The plan
+     * moves nothing else, and copies as few bytes as possible.
+     *
+     * <p>The plan is empty and has a warning if the improvement would be too small. By default, at least one broker's excess must shrink by
+     * more than 2 % of its movable bytes. In general, this threshold is two fifths of the
+     * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}. If a plan warns that a broker stays above the limit, a second
+     * plan may move more off that broker, because the planner does not try every placement of large replicas.
      *
      * @param mostOfShare how many times its share a broker may hold, for example 1.2; shares are proportional to broker capacity
      */
@@ -161,8 +164,8 @@ public sealed interface ReassignmentGoal {
      * copies as few bytes as possible. Receiving brokers stay below the limit. Needs Kafka 3.3, which reports disk sizes (KIP-827).
      *
      * <p>Usage includes files that are not replicas. Kafka deletes moved replicas after {@code log.segment.delete.delay.ms} (one minute by
-     * default), and the run waits for the deletion. The run is incomplete if a disk then exceeds the limit by more than the request's byte
-     * tolerance.
+     * default), and the run waits for the deletion. The run is incomplete if a disk then exceeds the limit by more than the request's
+     * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}.
      *
      * @param mostUsed the highest allowed disk usage as a fraction, for example 0.8
      */
@@ -186,13 +189,14 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves replicas between the log dirs of a broker until none holds more than its share of the broker's bytes, within the request's
-     * tolerance. Shares are proportional to disk size, if known. Nothing crosses the network, and as few bytes as possible are copied.
+     * Moves replicas between the log dirs of a broker until no log dir exceeds its limit. The limit is the log dir's share of the broker's
+     * bytes, plus the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}. Shares are proportional to disk
+     * size, if known. Nothing crosses the network, and as few bytes as possible are copied.
      *
-     * <p>The plan is empty unless the excess bytes of some log dir would shrink by a minimum gain. The minimum gain is two fifths of the
-     * tolerance. With the default tolerance, the gain must be 2 % of the movable bytes in that log dir. Without this minimum, normal
-     * traffic would give every new plan something to move. For the same reason, a log dir may exceed its limit by one fifth of the
-     * tolerance to take a replica that fits nowhere else.
+     * <p>The plan is empty if the improvement would be too small. By default, at least one log dir's excess must shrink by 2 % of its
+     * movable bytes or more. In general, this threshold is two fifths of the tolerance. Without the threshold, normal traffic would give
+     * every new plan something to move. For the same reason, a log dir may exceed its limit by one fifth of the tolerance to take a replica
+     * that fits nowhere else.
      *
      * @param brokers the node ids of the brokers; empty for all
      */
@@ -205,8 +209,8 @@ public sealed interface ReassignmentGoal {
 
     /**
      * Moves all replicas of a log dir to the other log dirs of its broker, so that its disk can be removed. Nothing crosses the network.
-     * The run also moves the replicas that are created there meanwhile. Afterwards, the broker puts new replicas there again unless you
-     * have cordoned the log dir (Kafka 4.3).
+     * The run also moves the replicas that are created in the log dir during the run. Afterwards, the broker puts new replicas there again
+     * unless you have cordoned the log dir (Kafka 4.3).
      *
      * @param broker the node id of the broker
      * @param logDir the path, as the broker reports it
@@ -224,13 +228,13 @@ public sealed interface ReassignmentGoal {
     record RepairRacks() implements ReassignmentGoal {}
 
     /**
-     * Makes every broker the preferred leader of its share of partitions, by reordering only, and elects the preferred leaders that
-     * are in sync ({@link ReassignmentPlan#elections()}). Copies no data.
+     * Makes every broker the preferred leader of its share of partitions. The run only reorders replica lists, and then elects the
+     * preferred leaders that are in sync ({@link ReassignmentPlan#elections()}). Copies no data.
      */
     record BalanceLeaders() implements ReassignmentGoal {}
 
     /**
-     * Moves preferred leadership off brokers that keep their replicas, by reordering only. Copies no data.
+     * Moves preferred leadership off brokers by reordering replica lists. The brokers keep their replicas. Copies no data.
      *
      * @param brokers the node ids of the brokers that should not lead
      */
@@ -258,8 +262,8 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Puts topics on exactly these brokers, spread evenly, like {@code kafka-reassign-partitions.sh --generate --broker-list}, but moves
-     * only the replicas that must move. The other brokers keep their other topics and stay in use.
+     * Puts topics on exactly these brokers, spread evenly, like {@code kafka-reassign-partitions.sh --generate --broker-list}. Unlike that
+     * tool, the plan moves only the replicas that must move. The other brokers keep their other topics and stay in use.
      *
      * @param topics the names
      * @param brokers the node ids
@@ -419,7 +423,7 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Returns whether the goal balances bytes, and only on brokers or disks that are too full.
+     * Returns whether the goal only moves data off brokers or disks that store too many bytes.
      *
      * @return {@code true} for {@link RelieveBrokers}, {@link RelieveDisks}, {@link EvenLogDirs} and {@link EmptyLogDir}
      */

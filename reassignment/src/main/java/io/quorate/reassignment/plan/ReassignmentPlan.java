@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The moves that reach a goal, with their reasons and a lower bound on the movement needed. If the goal cannot be reached, the plan lists
  * the problems instead.
  *
- * <p>Immutable. Plans are stored in arrays, and the lists create their elements on access.
+ * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
  */
 public final class ReassignmentPlan implements Plan {
     private final String clusterId;
@@ -98,11 +98,7 @@ public final class ReassignmentPlan implements Plan {
         return request;
     }
 
-    /**
-     * Returns the placement that the plan was made from. A rollback restores these replicas, in this order.
-     *
-     * @return the replicas before
-     */
+    /** {@return the placement that the plan was made from} A rollback restores these replicas, in this order. */
     public ReplicaMap before() {
         return before;
     }
@@ -127,16 +123,17 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * {@return the replicas that should be in a certain log dir} For other replicas, the broker chooses the log dir by partition count. If
-     * the broker's choice could fill a disk, the plan assigns the log dir.
+     * {@return the replicas to which the plan assigns a log dir} For all other replicas, the broker chooses the log dir by partition count.
+     * The plan assigns a log dir to a new replica if the broker's own choice could fill a disk.
      */
     public List<LogDirMove> logDirMoves() {
         return explanation.logDirMoves();
     }
 
     /**
-     * Returns the partitions whose leader the run will change to the preferred one, whether or not their replicas change. The run reads the
-     * leaders again, so the elections are not among the {@link #facts()}: a leader change does not invalidate a stored plan.
+     * Returns the partitions whose leader the run will change to the preferred one, whether or not their replicas change. The current
+     * leaders are read again when the plan is executed. The elections are therefore not part of the plan's {@link #fingerprint()}, and a
+     * leader change does not invalidate a stored plan.
      *
      * @return each partition with the node id of its new leader, in the order of topics and partitions; empty if the plan was made
      *     from a {@link ReplicaMap}, which has no current leaders
@@ -175,8 +172,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Verifies the plan with code that is independent of the planner: every rule of the request, every figure, and whether the
-     * cluster has changed since the plan was made.
+     * Verifies the plan with code that is independent of the planner. The method checks that the plan follows every rule of the request,
+     * and that its figures are correct. It also checks whether the cluster has changed since the plan was made.
      *
      * @param state the cluster as it is now; {@link #before()} to check the plan alone
      * @return the errors in the plan and the changes in the cluster
@@ -186,10 +183,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Returns the plan as human-readable text: totals and lower bound, each move with its reason, broker load, warnings and problems.
-     * Long lists are cut off after 20 entries; {@code ReassignmentReport} has figures for every broker and an HTML page with charts.
-     *
-     * @return multi-line text
+     * {@return the plan as human-readable text: totals and lower bound, each move with its reason, broker load, warnings and problems} Long
+     * lists are cut off after 20 entries; {@code ReassignmentReport} has figures for every broker and an HTML page with charts.
      */
     @Override
     public String describe() {
@@ -197,10 +192,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code moves}, {@code logDirMoves}, {@code bytes},
-     * {@code warnings}, {@code problems} and {@code text}. See {@code docs/json.md}. {@code Reassignments.restorePlan} reads it back.
-     *
-     * @return the JSON
+     * {@return the plan as a JSON object with {@code clusterId}, {@code moves}, {@code logDirMoves}, {@code bytes}, {@code warnings},
+     * {@code problems} and {@code text}} See {@code docs/json.md}. {@code Reassignments.restorePlan} reads it back.
      */
     @Override
     public String toJson() {

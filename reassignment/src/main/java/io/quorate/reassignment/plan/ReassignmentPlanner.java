@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Plans the moves that reach a goal, with a lower bound on the moves needed for the same balance. By default it
- * spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
+ * Plans the moves that reach a goal. Each plan includes a lower bound on the number of moves that any equally balanced plan needs. By
+ * default, the planner spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
  *
  * <p>A pure function: the same cluster and the same request give the same plan. Thread-safe. Changes nothing in the
  * cluster.
@@ -40,8 +40,8 @@ public final class ReassignmentPlanner {
      * receiving broker retains fewer records than the leader, the plan only gets a warning, because a cluster state does not show whether
      * existing records would be deleted. The run checks the records before it starts.
      *
-     * @param state the observed brokers, topics and ongoing reassignments. The state must also include log dirs unless only leaders change,
-     *     and topic configs if the replication factor changes
+     * @param state the observed brokers, topics and ongoing reassignments. Log dirs are also required, unless the goal only changes
+     *     leaders. Topic configs are required if the goal changes the replication factor
      * @param request what to plan
      * @return the plan, which has problems if the goal cannot be reached
      */
@@ -55,8 +55,8 @@ public final class ReassignmentPlanner {
      *
      * @param state the cluster, with the configs of its brokers and topics
      * @param request what to plan
-     * @param oldestRecords gives the time of the first record of each partition where it is known; called only if a receiving broker
-     *     retains fewer records than the leader
+     * @param oldestRecords returns the timestamp of each partition's first record, if known. The function is called only if a receiving
+     *     broker retains fewer records than the leader
      * @return the plan, which has problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(

@@ -73,7 +73,7 @@ public final class ReassignmentRequest {
      * @param replicasPerTopicAndBroker the most replicas of one topic that a broker may hold; empty for no limit
      * @param replicasPerBroker the most replicas that a broker may hold; empty for no limit
      * @param byteTolerance how far from the mean a broker's bytes may be with {@link BalanceWeight#BYTES}, 0.05 for 5 %
-     * @param searchSteps how many steps the exact search may take; empty for as many as the optimum needs
+     * @param searchSteps how many steps the exact search may take; empty for the default of {@link Builder#searchSteps}
      */
     public record Limits(
             OptionalInt replicasPerTopicAndBroker,
@@ -132,7 +132,7 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Returns whether a topic is in scope. Partitions of other topics count as load, and stay where they are.
+     * Returns whether a topic is in scope. Partitions of other topics are not moved, but are included in the load of their brokers.
      *
      * @param topic its name
      * @return {@code true} if it may be changed
@@ -152,7 +152,7 @@ public final class ReassignmentRequest {
      *
      * @param topic the topic's name
      * @param partition the partition's number
-     * @return {@code true} if it is pinned
+     * @return {@code true} if the filter passed to {@link Builder#pin} matches the partition
      */
     public boolean isPinned(String topic, int partition) {
         return pinned.matches(topic, partition);
@@ -163,7 +163,7 @@ public final class ReassignmentRequest {
         return excluded;
     }
 
-    /** {@return the brokers that may delete records which they receive} */
+    /** {@return the brokers that may receive replicas even if their retention or cleanup policy would delete existing records} */
     public Set<Integer> dataLossAllowedOn() {
         return dataLossAllowedOn;
     }
@@ -178,7 +178,7 @@ public final class ReassignmentRequest {
      * topics.
      *
      * @param visibility whether the listing omits topics that the principal may not describe
-     * @return the reason and the remedy; empty if the listing suffices
+     * @return the reason why topics may be missing, and the remedy; empty if the listing suffices
      */
     public Optional<Gap> omittedTopics(TopicVisibility visibility) {
         boolean namesTopics = goal instanceof ReassignmentGoal.ExplicitTarget
@@ -259,7 +259,8 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the quantity to balance. If not set, {@link BalanceWeight#COUNT}, or bytes if the goal {@link ReassignmentGoal#relieves()}.
+         * Sets the quantity to balance. The default is bytes if {@link ReassignmentGoal#relieves()} is true for the goal, and
+         * {@link BalanceWeight#COUNT} otherwise.
          *
          * @param balance the weight
          * @return this builder
@@ -303,7 +304,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets which topics may be changed. If not set, all, internal ones too.
+         * Sets which topics may be changed. By default, all topics may be changed, including internal topics.
          *
          * @param topics a filter on topic names
          * @return this builder
@@ -326,9 +327,9 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets which brokers receive neither replicas nor leadership, in addition to the brokers that are unable to receive any. If not
-         * set, none. A plan may move replicas away from them. An excluded broker keeps its preferred leadership of the partitions that stay
-         * on it, unless the goal moves leadership off that broker.
+         * Sets which brokers receive neither replicas nor leadership. The default is none. Brokers that are unable to receive replicas are
+         * always excluded. A plan may move replicas away from an excluded broker. An excluded broker keeps its preferred leadership of the
+         * partitions that stay on it, unless the goal moves leadership off that broker.
          *
          * @param brokers their node ids
          * @return this builder
@@ -353,8 +354,8 @@ public final class ReassignmentRequest {
         /**
          * Sets the relative capacities of brokers. Brokers that are not named have the capacity of their {@link PlacementBroker}, usually
          * 1. If neither the request nor a {@code PlacementBroker} sets a capacity, each broker's capacity is the size of its smallest log
-         * dir (reported since Kafka 3.3) times its number of log dirs. The smallest log dir counts because Kafka fills log dirs by
-         * partition count.
+         * dir (reported since Kafka 3.3) times its number of log dirs. The smallest log dir is used because Kafka chooses a log dir by its
+         * partition count, not by its free space.
          *
          * @param byBroker capacity by node id, more than 0
          * @return this builder
@@ -412,9 +413,9 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how many steps the exact search of {@link PlacementStrategy#TOTALS_ONLY} may take before it returns its best result, with a
-         * warning. If not set, the search is unlimited in clusters with fewer than 200,000 replicas, and limited in larger clusters. This
-         * is a count, not a time, so that the same input gives the same plan everywhere.
+         * Limits the steps that {@link PlacementStrategy#TOTALS_ONLY} may take in its exact search for the optimal plan. At the limit, the
+         * planner returns the best plan so far, with a warning. If not set, the search is unlimited in clusters with fewer than 200,000
+         * replicas, and limited in larger clusters. This is a count, not a time, so that the same input gives the same plan everywhere.
          *
          * @param steps 0 for no exact search, or more
          * @return this builder

@@ -42,7 +42,7 @@ public final class ReplicaMap {
      *
      * @param name its name
      * @param id its id; {@link Uuid#ZERO_UUID} where it is not known
-     * @param firstPartition the number that its partition 0 has among all partitions
+     * @param firstPartition the index of the topic's partition 0 among the partitions of all topics
      * @param partitionCount how many partitions it has
      * @param minInSyncReplicas its {@code min.insync.replicas}, or 0 where it is not known
      */
@@ -91,7 +91,7 @@ public final class ReplicaMap {
 
     /**
      * Converts an observed state for the planner. A fenced broker counts as offline. A broker receives no replicas if all its log dirs are
-     * cordoned or have failed, or if the request for its log dirs failed. A partition that is being reassigned counts with its target
+     * cordoned or have failed, or if the request for its log dirs failed. A partition that is being reassigned is recorded with its target
      * replicas. {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks whether the state suffices for a request.
      *
      * @param state the observed state
@@ -102,11 +102,7 @@ public final class ReplicaMap {
         return ClusterReading.map(state);
     }
 
-    /**
-     * Returns the brokers, including those without replicas.
-     *
-     * @return in ascending order of their node ids; the position is the index that slots hold
-     */
+    /** {@return all brokers, with or without replicas, in ascending order of node id} {@link #brokerAt} returns an index into this list. */
     public List<PlacementBroker> brokers() {
         return brokers;
     }

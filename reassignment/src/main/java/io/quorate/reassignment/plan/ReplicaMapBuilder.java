@@ -40,11 +40,11 @@ public final class ReplicaMapBuilder {
     /**
      * Begins the next topic.
      *
-     * @param name its name, after the one before in alphabetical order
+     * @param name the topic name, which must follow the previous topic's name in alphabetical order
      * @param id its id; {@link Uuid#ZERO_UUID} where it is not known
      * @param minInSyncReplicas its {@code min.insync.replicas}, or 0 where it is not known
      * @return this builder
-     * @throws IllegalArgumentException if it is not after the topic before
+     * @throws IllegalArgumentException if the name does not follow the previous topic's name
      */
     public ReplicaMapBuilder topic(String name, Uuid id, int minInSyncReplicas) {
         if (!topics.isEmpty() && topics.get(topics.size() - 1).name().compareTo(name) >= 0) {
@@ -61,7 +61,7 @@ public final class ReplicaMapBuilder {
      * @param size the bytes of its largest replica, or {@link ReplicaMap#UNKNOWN_SIZE}
      * @param replicas node ids, the preferred leader first
      * @return this builder
-     * @throws IllegalArgumentException if there is no replica, or a broker holds two
+     * @throws IllegalArgumentException if there is no replica, or a broker is listed twice
      * @throws IllegalStateException if no topic was begun
      */
     public ReplicaMapBuilder partition(long size, int... replicas) {

@@ -24,8 +24,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal, public only for another package of Quorate: rebuilds a plan from stored moves and the cluster as it is now, so that sizes are
- * current and the map of the cluster need not be stored.
+ * Internal, public only for another package of Quorate: rebuilds a plan from stored moves and the current cluster state. The rebuilt plan
+ * therefore has current partition sizes, and the {@link ReplicaMap} does not need to be stored.
  */
 public final class StoredPlan {
     private StoredPlan() {}
@@ -52,7 +52,7 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the JSON that a journal keeps beside the moves}
+     * {@return the JSON that a reassignment journal stores in addition to the plan's moves}
      * @param plan the plan
      * @param more further fields, as texts
      */
@@ -78,7 +78,7 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the plan, with a problem if a receiver would now delete records}
+     * {@return the plan, which reports a problem if a broker that receives a replica would now delete existing records}
      * @param json from {@link ReassignmentPlan#toJson()}
      * @param state the cluster as it is now
      * @param oldestRecords gives the time of the first record of each partition where it is known

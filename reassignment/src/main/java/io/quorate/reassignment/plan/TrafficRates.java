@@ -40,7 +40,8 @@ public final class TrafficRates {
     }
 
     /**
-     * The traffic of one broker, replication included, when preferred leaders lead and consumers fetch from leaders.
+     * The traffic of one broker, including replication. The figures assume that every partition is led by its preferred leader, and that
+     * consumers fetch from leaders.
      *
      * @param broker the node id
      * @param bytesIn bytes per second from producers and from other brokers
@@ -69,7 +70,7 @@ public final class TrafficRates {
     }
 
     /**
-     * Returns the same rates with a statement of what their source could not measure.
+     * Returns a copy of these rates with notes on the traffic that could not be measured.
      *
      * @param limitations sentences, which a plan repeats as warnings
      * @return the rates
@@ -83,7 +84,7 @@ public final class TrafficRates {
         return rates;
     }
 
-    /** {@return what the source of the rates could not measure} */
+    /** {@return the notes on the traffic that could not be measured} */
     public List<String> limitations() {
         return limitations;
     }

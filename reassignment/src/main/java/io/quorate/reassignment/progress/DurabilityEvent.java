@@ -8,12 +8,12 @@ import io.quorate.reassignment.durability.DurabilityStep;
 import java.time.Duration;
 import java.util.List;
 
-/** Something that happened while a durability plan was run. */
+/** An event in the execution of a {@link io.quorate.reassignment.durability.DurabilityPlan}. */
 public sealed interface DurabilityEvent {
     /** {@return the event as human-readable text} */
     String describe();
 
-    /** {@return the step that it is about} */
+    /** {@return the step that this event refers to} */
     Position position();
 
     /** {@return a JSON object with {@code event}, {@code step}, {@code steps} and {@code text}} */
@@ -64,7 +64,7 @@ public sealed interface DurabilityEvent {
     }
 
     /**
-     * A step waits for something. If a step fails, this is the last event, and says why.
+     * A step is waiting for conditions to be met. If a step fails, the last event of the run also has this type, and gives the cause.
      *
      * @param position the step and its position
      * @param missing the unmet conditions

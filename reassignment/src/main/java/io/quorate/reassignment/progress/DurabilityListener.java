@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.progress;
 
-/** Receives the events of a run that makes a cluster durable. */
+/** Receives the events from the execution of a {@link io.quorate.reassignment.durability.DurabilityPlan}. */
 @FunctionalInterface
 public interface DurabilityListener {
     /**

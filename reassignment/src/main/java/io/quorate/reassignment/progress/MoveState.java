@@ -11,9 +11,12 @@ public enum MoveState {
     IN_FLIGHT(false),
     /** Another client is reassigning the partition; the move waits until that has ended. */
     WAITING_FOR_OTHERS(false),
-    /** The partition has the replicas of the target, in their order. */
+    /** The partition has the target replicas, in the planned order. */
     DONE(true),
-    /** Another client assigned replicas that are neither the original ones nor a step towards the target; the partition is left alone. */
+    /**
+     * Another client changed the partition's replicas. They match neither the original assignment nor an intermediate assignment on the way
+     * to the target. The run does not change the partition any further.
+     */
     DRIFTED(true),
     /** Its topic was deleted. */
     SKIPPED_DELETED(true),
@@ -33,11 +36,7 @@ public enum MoveState {
         this.settled = settled;
     }
 
-    /**
-     * Returns whether this state is final.
-     *
-     * @return {@code true} if the run takes no further action on the move, whether it succeeded or not
-     */
+    /** {@return whether this state is final} The run takes no further action on a move in a final state, whether or not it succeeded. */
     public boolean isSettled() {
         return settled;
     }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param partition the partition
  * @param adding the brokers that it is being copied to
- * @param bytes how much was copied: the sizes of the new replicas, each at most the size of the leader
+ * @param bytes the bytes copied, as the sum of the new replicas' sizes. Each size is capped at the size of the leader's replica
  * @param bytesTotal the size of the leader's replica times the number of new replicas
  * @param sinceGrowth the time since the new replicas last reduced their lag
  */

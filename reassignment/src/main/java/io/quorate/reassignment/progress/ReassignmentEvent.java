@@ -54,7 +54,7 @@ public sealed interface ReassignmentEvent {
     /**
      * Kafka was asked to reassign partitions.
      *
-     * @param moves the steps that started, each with the current replicas and the step's target
+     * @param moves the submitted reassignments. If a partition moves in several steps, its entry has the target of the current step
      */
     record MovesStarted(List<PartitionMove> moves) implements ReassignmentEvent {
         /** Copies the list. */
@@ -73,7 +73,8 @@ public sealed interface ReassignmentEvent {
      *
      * @param partition the partition
      * @param state the final state
-     * @param detail the reason why the move is not done or, during a cancellation, a note that the move was rolled back; otherwise empty
+     * @param detail the reason why the move did not complete. During a cancellation, the text may instead say that the move was rolled
+     *     back. In all other cases it is empty
      */
     record MoveSettled(TopicPartition partition, MoveState state, String detail) implements ReassignmentEvent {
         @Override
@@ -86,8 +87,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * Something keeps moves from being started, the run makes no progress, or a copy falls behind its producers. The event is sent when the
-     * reasons change, and every minute while a copy falls behind.
+     * The run is delayed. Either moves cannot be started, the run makes no progress, or a copy is slower than the partition's producers.
+     * The event is sent when the reasons change, and every minute while a copy falls behind.
      *
      * @param reasons a sentence for each reason; empty when the run is no longer held up
      */
@@ -127,7 +128,7 @@ public sealed interface ReassignmentEvent {
      * A move was redirected to a different broker than planned.
      *
      * @param move the new move, starting from the original replicas
-     * @param instead the target of the plan
+     * @param instead the target replicas that were planned before the redirection
      */
     record Redirected(PartitionMove move, List<Integer> instead) implements ReassignmentEvent {
         /** Copies the list. */
@@ -157,8 +158,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A reassignment can never end: a broker is being added and removed at once (Kafka 4.3, after a client submitted the original replicas
-     * instead of cancelling).
+     * A reassignment can never complete, because the same broker is being both added and removed. This happens on Kafka 4.3 if a client
+     * submits the original replicas instead of cancelling a reassignment.
      *
      * @param partition the partition
      * @param mine {@code true} if the partition belongs to this plan. The run then cancels the reassignment and starts it again

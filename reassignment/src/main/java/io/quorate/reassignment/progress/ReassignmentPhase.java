@@ -19,7 +19,7 @@ public enum ReassignmentPhase {
     CHECKING,
     /** The run rolls back its moves. */
     GOING_BACK,
-    /** The run removes its throttle and its cordon. */
+    /** The run removes the replication throttle and the {@code cordoned.log.dirs} values that it set. */
     CLEANING_UP,
     /** The run has ended. */
     ENDED;

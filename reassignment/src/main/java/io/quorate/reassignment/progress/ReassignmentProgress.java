@@ -21,8 +21,8 @@ import java.util.Optional;
  * @param phase the current phase
  * @param moves the number of moves in each state; states without a move are left out
  * @param copied the copied bytes and the copy rate
- * @param eta the remaining time of the slowest broker at the current rate; empty while no rate is known, or a copy falls behind its
- *     producers
+ * @param eta the remaining time of the slowest broker at the current rate. It is empty while the rate is unknown, or while a partition is
+ *     copied more slowly than producers write to it
  * @param brokers the brokers that receive or send, by node id
  * @param inFlight the partitions that are being copied
  */
@@ -76,9 +76,8 @@ public record ReassignmentProgress(
     }
 
     /**
-     * Returns the completed fraction.
-     *
-     * @return 0 to 1; by bytes where bytes are copied, else by moves; 1 only when every move is settled
+     * {@return the completed fraction, from 0 to 1} The fraction is measured in bytes if data is copied, and otherwise in moves. It is 1
+     * only when every move is in a final state.
      */
     public double fraction() {
         int total = total();

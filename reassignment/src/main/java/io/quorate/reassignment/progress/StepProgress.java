@@ -2,10 +2,10 @@
 package io.quorate.reassignment.progress;
 
 /**
- * The progress of a step.
+ * The progress of one step of a {@link io.quorate.reassignment.durability.DurabilityPlan}.
  *
- * @param done how many of its parts (partitions, nodes) are done
- * @param total how many there are
+ * @param done the number of completed parts of the step. A part is a partition or a node
+ * @param total the total number of parts
  * @param bytesDone the bytes copied, measured by the size of the new replicas, so it includes newly produced records
  * @param bytes the total bytes to copy; 0 if the step copies nothing
  */

@@ -51,11 +51,7 @@ public final class ReassignmentReport {
         return run == null ? text : run.describe() + System.lineSeparator() + text;
     }
 
-    /**
-     * Returns the report as a self-contained page with charts, which needs no network. It follows the reader's light or dark theme.
-     *
-     * @return HTML
-     */
+    /** {@return the report as a self-contained HTML page with charts} It needs no network, and follows the reader's light or dark theme. */
     public String html() {
         return new PlanPage(figures, run).write();
     }

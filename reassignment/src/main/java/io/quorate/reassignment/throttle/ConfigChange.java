@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Internal, public only for another package of Quorate: a change of one config. Lists use append and subtract where possible, because the
- * controller applies them atomically, which keeps other clients' concurrent entries. The behaviour here was observed on 3.9.2 and 4.3.1.
+ * Internal, public only for another package of Quorate: a change of one config. List configs are changed with append and subtract where
+ * possible. The controller applies these operations atomically, so entries that other clients add at the same time are kept. The behaviour
+ * here was observed on 3.9.2 and 4.3.1.
  *
  * @param kind what to do
  * @param value the value, or the entries of a list; empty to delete
@@ -24,12 +25,12 @@ public record ConfigChange(Kind kind, String value) {
         DELETE,
         /** Adds the entries that the list lacks. Nothing can be appended to {@code *}. */
         APPEND,
-        /** Removes one occurrence of each entry. An empty list stays set. */
+        /** Removes one occurrence of each entry. If no entry remains, the config is set to an empty list and is not deleted. */
         SUBTRACT
     }
 
     /**
-     * Returns a change to a value.
+     * Returns a change that sets the config.
      *
      * @param value the value
      * @return the change
@@ -64,9 +65,9 @@ public record ConfigChange(Kind kind, String value) {
     }
 
     /**
-     * Returns a change to a value, or to none.
+     * Returns a change that sets or deletes the config.
      *
-     * @param value what should be set; empty if nothing should
+     * @param value the value to set, or empty to delete the config
      * @return the change
      */
     public static ConfigChange to(Optional<String> value) {

@@ -75,9 +75,8 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     }
 
     /**
-     * Returns the rate as text, such as {@code 50 MB/s}.
-     *
-     * @return the rate in the largest decimal unit that gives a value of at least 1, with up to two decimal places
+     * {@return the rate as text, such as {@code 50 MB/s}} The text uses the largest decimal unit that gives a value of at least 1, and has
+     * up to two decimal places.
      */
     public String describe() {
         String[] names = {"B/s", "kB/s", "MB/s", "GB/s", "TB/s"};

@@ -12,8 +12,8 @@ import org.apache.kafka.common.TopicPartition;
  * Internal, public only for another package of Quorate: the senders and receivers of a current or upcoming partition copy.
  *
  * @param partition the partition
- * @param sources the brokers that have it already; any of them may lead it while it is copied
- * @param adding the brokers that get it
+ * @param sources the brokers that already host the partition. Any of them may be the leader during the copy
+ * @param adding the brokers that receive a new replica
  */
 public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<Integer> adding) {
     /** Copies the sets, and removes the sources from the receivers. */
@@ -27,7 +27,7 @@ public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<I
     /**
      * Returns the move of a partition that is not being reassigned yet.
      *
-     * @param move what is going to be submitted
+     * @param move the move that will be submitted
      * @return its senders and receivers
      */
     public static InFlightMove of(PartitionMove move) {
@@ -48,8 +48,8 @@ public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<I
      * Returns the move of a partition whose reassignment is going to be replaced by another one. The original replicas remain the senders,
      * because the replicas that the first reassignment is adding are not in the ISR.
      *
-     * @param ongoing the reassignment that it has
-     * @param to the replicas that it should have instead
+     * @param ongoing the partition's ongoing reassignment
+     * @param to the new target replicas
      * @return its senders and receivers
      */
     public static InFlightMove overwriting(OngoingReassignment ongoing, List<Integer> to) {

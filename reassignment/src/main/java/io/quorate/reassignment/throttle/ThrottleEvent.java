@@ -5,7 +5,7 @@ import io.quorate.internal.text.Text;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Something that happened to the throttle of a run. */
+/** An event that concerns the replication throttle of a running reassignment. */
 public sealed interface ThrottleEvent {
     /** {@return a one-sentence description} */
     String describe();
@@ -45,11 +45,11 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * The replicas of a topic do not fit into a config value, so all of its replicas are throttled.
+     * A topic's list of throttled replicas is too long for a config value, so all replicas of the topic are throttled.
      *
      * @param resource the topic
      * @param key the config's key
-     * @param replicas how many should have been listed
+     * @param replicas the number of replicas that needed to be throttled
      */
     record Widened(ConfigResource resource, String key, int replicas) implements ThrottleEvent {
         @Override
@@ -78,7 +78,7 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * A config that was unreachable now has its expected value.
+     * A config that could not be read or changed earlier now has its expected value.
      *
      * @param resource the topic or the broker
      */
@@ -90,7 +90,8 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * A config was not restored because another client has changed it since; that value was kept.
+     * The run did not restore a config's original value, because another client changed the config after the run had set it. The other
+     * client's value was kept.
      *
      * @param resource the topic or the broker
      * @param key the config's key

@@ -32,14 +32,16 @@ public interface ThrottleGateway {
     /** The bytes per second that a broker copies from one of its log dirs to another. */
     String LOG_DIR_RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
 
-    /** The longest text that a request can carry. With a longer value, the thread of the admin client ends without an answer. */
+    /**
+     * The maximum length of a config value, in bytes. A longer value terminates the admin client's thread, and the call gets no response.
+     */
     int LONGEST_VALUE = Short.MAX_VALUE;
 
     /**
      * The result of reading throttle configs.
      *
-     * @param found for each resource that was read, the values of the keys above that are set on the resource itself, without cluster
-     *     defaults or static broker configs
+     * @param found the throttle configs that are set directly on each resource that was read. Cluster defaults and static broker configs
+     *     are not included
      * @param failed the resources that could not be read, and why
      */
     record Reading(Map<ConfigResource, Map<String, String>> found, Map<ConfigResource, KafkaException> failed) {
@@ -78,10 +80,10 @@ public interface ThrottleGateway {
     Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes);
 
     /**
-     * Returns a gateway that reports each change that was accepted, but that its broker did not confirm in time.
+     * Returns a gateway that reports a warning if Kafka accepts a change but the affected broker does not confirm the change in time.
      *
      * @param warnings gets a text that names the broker and the keys, on the thread that calls {@link #alter}
-     * @return a gateway to the same cluster; by default this one, which reports nothing
+     * @return a gateway to the same cluster. The default implementation returns this gateway, which reports nothing
      */
     default ThrottleGateway reportingTo(Consumer<String> warnings) {
         return this;

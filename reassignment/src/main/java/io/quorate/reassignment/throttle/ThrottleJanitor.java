@@ -102,8 +102,9 @@ public final class ThrottleJanitor {
      * Looks for throttles that no ongoing reassignment needs. Changes nothing. Offline brokers are not queried. The report lists them in
      * {@link ThrottleReport#gaps()}, along with topics that the principal may not describe.
      *
-     * @return the report; it lists no throttles if reassignments or claims could not be read, or if a tool has claimed nodes for an
-     *     operation
+     * @return the report. It lists no throttles while a tool has a {@linkplain Claim claim} on the cluster or on any node. A claim marks an
+     *     operation in progress, which may still need its throttle. The report also lists no throttles if the ongoing reassignments or the
+     *     claims could not be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster does not answer at all
      */
     public ThrottleReport observe() {
@@ -243,12 +244,13 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Restores the throttle configs that journaled runs left behind because their process ended or a broker was down. Their moves in flight
-     * are then unthrottled; to continue a plan, resume it instead.
+     * Restores the original throttle configs that earlier reassignment runs recorded in a journal. A run leaves its throttle behind if its
+     * process ends or a broker is down. After this call, any ongoing moves of these runs are unthrottled. To continue a run, resume it
+     * instead of calling this method.
      *
      * @param journal the journal with the original values
      * @return the status by plan id; empty if no cleanup is pending
-     * @throws io.quorate.reassignment.journal.JournalOwnershipException if a run is alive; nothing was changed
+     * @throws io.quorate.reassignment.journal.JournalOwnershipException if a run is still using the journal; nothing was changed
      */
     public Map<String, ThrottleStatus> restore(ReassignmentJournal journal) {
         ClusterState state = look(Set.of());

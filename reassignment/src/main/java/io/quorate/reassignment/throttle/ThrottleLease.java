@@ -23,16 +23,17 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: a replication throttle that is set for the length of a run. The original throttle
- * configs are written to a journal before the first change, and restored at the end. Configs that had a value get that value back, and
- * configs that were unset are deleted. Changes that other clients make to the entries of a replica list in the meantime are kept.
+ * Internal, public only for another package of Quorate: a lease is a replication throttle that is set for the duration of a reassignment.
+ * The original throttle configs are written to a journal before the first change, and restored at the end. Configs that had a value get
+ * that value back, and configs that were unset are deleted. Changes that other clients make to the entries of a replica list in the
+ * meantime are kept.
  *
  * <p>Only configs of the topics and brokers themselves are changed. A default for the whole cluster (broker {@code ""}) stays as it is. The
  * lease's rate on a broker overrides this default until the lease is released.
  *
  * <p>The controller adds and removes individual entries of a replica list, so entries that other clients add at the same time are kept.
- * There are two exceptions: a list that changes to or from {@code *} is written as a whole; and a list that nobody had set before is
- * deleted at the end. In these two cases, entries that another client adds between the lease's last read and its write are lost.
+ * There are two exceptions. A list that changes to or from {@code *} is written as a whole. A list that was originally unset is deleted at
+ * the end. In these two cases, entries that another client adds between the lease's last read and its write are lost.
  *
  * <p>Thread-safe: calls wait for each other, and for the cluster.
  */
@@ -90,8 +91,9 @@ public final class ThrottleLease {
     }
 
     /**
-     * Updates the throttle: lists the replicas of these moves, drops the lease's other entries, sets the rate on their brokers, and
-     * reapplies values that another client reverted. Call it before submitting moves, and at each poll.
+     * Updates the throttle for these moves. The method adds their replicas to the throttled replica lists, and removes the entries that the
+     * lease added for other moves. It sets the rate on the brokers involved, and sets any value again that another client has reverted.
+     * Call this method before submitting moves, and at each poll.
      *
      * @param moves all moves that are in flight or about to be submitted
      * @param onlineBrokers the brokers that are alive; other brokers are skipped, and get their rate when they are back
@@ -221,7 +223,7 @@ public final class ThrottleLease {
         return taken ? renew() : new ThrottleStatus(Map.of(), List.of());
     }
 
-    /** {@return whether a broker may have a rate of this lease} */
+    /** {@return whether a throttle rate that this lease set may still be in place on a broker} */
     public synchronized boolean holdsRates() {
         return configs.owed().stream()
                 .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER
@@ -238,7 +240,7 @@ public final class ThrottleLease {
      * journal as pending cleanup. When the broker is back, call this method again, or call {@link #restore} in another process. Kafka
      * applies a restored rate at once.
      *
-     * <p>After a release that is complete, {@link #renew} takes a new lease.
+     * <p>Once all configs have been restored, a call to {@link #renew} starts a new lease.
      *
      * @param onlineBrokers the brokers that are alive; the others are not asked
      * @return the pending cleanup, if any
@@ -298,8 +300,8 @@ public final class ThrottleLease {
         }
 
         /**
-         * Sets the rate below which no throttle is set. A throttle below the write rate times the replication factor never
-         * lets a replica catch up.
+         * Sets the lowest rate that the lease accepts. A throttle below the write rate times the replication factor never lets a replica
+         * catch up.
          *
          * @param rate the lowest rate. If not set, 1 MB/s.
          * @return this builder

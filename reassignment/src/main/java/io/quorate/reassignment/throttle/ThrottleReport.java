@@ -33,7 +33,7 @@ public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
         gaps = List.copyOf(gaps);
     }
 
-    /** {@return the report as text, with a line for each config, and for each gap} */
+    /** {@return the report as text, with a line for each config and for each part of the cluster that could not be read} */
     public String describe() {
         if (left.isEmpty() && gaps.isEmpty()) {
             return "No throttle was left behind.";

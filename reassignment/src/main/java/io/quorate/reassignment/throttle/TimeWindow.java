@@ -8,19 +8,21 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The hours of each day in which replicas may move. Outside them nothing is started, and running copies are slowed down: Kafka cannot
- * suspend a copy without discarding it.
+ * The hours of each day in which replicas may move. Outside these hours, no move starts, and running copies are throttled. They are not
+ * paused, because Kafka cannot suspend a copy without discarding the copied data.
  *
  * <p>The window is open whenever the zone's wall clock shows a time in it. A window that spans a change of daylight saving time is
  * therefore an hour shorter or longer. Immutable.
  *
- * <p>Repairs, leader elections and durability steps also wait for the window to open, and the wait does not count towards the stall
- * timeout. Running copies are slowed down even if the run has no throttle, so a window needs the same ACLs as a throttled move. This
+ * <p>Leader elections, moves that repair a partition, and the steps of a {@link io.quorate.reassignment.durability.DurabilityPlan} also
+ * wait for the window to open. The timeout for a run that makes no progress does not include this wait. Running copies are throttled
+ * outside the window even if the run has no throttle of its own. A window therefore needs the same ACLs as a throttled move. The window's
  * throttle also limits an existing follower of a moving partition if the follower falls out of sync. Once the running copies have finished,
  * the throttle is removed until the window opens.
  *
- * <p>After a crash, brokers keep the last rate until the run is resumed, and {@code resume()} keeps the window. To continue or roll back
- * outside the window, close the run, and start the same plan with the same journal and no window.
+ * <p>If the process that runs the reassignment crashes, the brokers keep the last throttle rate until the run is resumed.
+ * {@link io.quorate.reassignment.Reassignments#resume()} continues the run with the same window. To continue or roll back outside the
+ * window, close the run, and start the same plan with the same journal and no window.
  */
 public final class TimeWindow {
     private final LocalTime start;
@@ -53,8 +55,9 @@ public final class TimeWindow {
     }
 
     /**
-     * Sets the throttle of the copies that are still running when the window closes. If not set, the executor's lowest throttle, 1 MB/s by
-     * default. A run whose own throttle is lower keeps its own throttle.
+     * Sets the throttle of the copies that are still running when the window closes. The default is the
+     * {@linkplain io.quorate.reassignment.execute.ReassignmentExecutor.Builder#lowestThrottle executor's lowest throttle}, which is 1 MB/s
+     * unless you change it. A run whose own throttle is lower keeps its own throttle.
      *
      * @param rate how much each broker may send and receive. A copy falls behind if this rate is below its partition's write rate times the
      *     replication factor

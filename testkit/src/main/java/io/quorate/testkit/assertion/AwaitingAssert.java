@@ -8,7 +8,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.assertj.core.api.AbstractAssert;
 
 /**
- * Assertions that poll a cluster until they hold, for up to 30 seconds by default.
+ * Assertions that poll a cluster until they pass, for up to 30 seconds by default.
  *
  * @param <S> the type of the assertions
  */

@@ -17,7 +17,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/** Assertions about a cluster, which wait until they hold. */
+/** Assertions about a cluster. Each assertion polls until it passes or times out. */
 public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
     private final Supplier<Map<String, Object>> clientConfig;
 

@@ -10,8 +10,8 @@ import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * AssertJ's {@code assertThat} for clusters and workloads, and {@code send} for test input. Assertions about a cluster poll until
- * they hold, for up to 30 seconds by default.
+ * AssertJ's {@code assertThat} for clusters and workloads, and {@code send} for test input. Assertions about a cluster poll until they
+ * pass, for up to 30 seconds by default.
  *
  * <pre>{@code
  * assertThat(cluster).group("billing").isAssigned("orders");

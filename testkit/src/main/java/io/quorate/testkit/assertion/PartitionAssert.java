@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/** Assertions about one partition, which wait until they hold. */
+/** Assertions about one partition. Each assertion polls until it passes or times out. */
 public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
     private final String topic;
     private final int partition;

@@ -10,7 +10,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 
-/** Assertions about the metadata quorum, which wait until they hold. */
+/** Assertions about the metadata quorum. Each assertion polls until it passes or times out. */
 public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     QuorumAssert(Admin actual, Awaited awaited) {
         super(actual, awaited, QuorumAssert.class);

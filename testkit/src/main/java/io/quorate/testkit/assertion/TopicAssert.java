@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/** Assertions about one topic, which wait until they hold. */
+/** Assertions about one topic. Each assertion polls until it passes or times out. */
 public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     private final String name;
     private final Supplier<Map<String, Object>> clientConfig;

@@ -9,11 +9,7 @@ package io.quorate.testkit.cluster;
  * @param port the port
  */
 public record Endpoint(String listener, String host, int port) {
-    /**
-     * Returns the endpoint without the name of its listener.
-     *
-     * @return {@code host:port}
-     */
+    /** {@return the endpoint as {@code host:port}, without the name of its listener} */
     public String address() {
         return host + ":" + port;
     }

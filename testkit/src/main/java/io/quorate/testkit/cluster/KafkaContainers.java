@@ -18,10 +18,10 @@ import org.testcontainers.kafka.KafkaContainer;
  * }
  * }</pre>
  *
- * <p>Everything that works after {@link TestCluster#connect(Map)} works here, and nodes can also be {@linkplain TestCluster#pause
- * paused} and resumed. Stopping, killing and all other operations on a node throw an {@link UnsupportedOperationException} and
- * change nothing: a restarted container would get another port. {@link TestCluster#close()} undoes open faults and resumes paused
- * containers. It never stops a container.
+ * <p>Everything that works after {@link TestCluster#connect(Map)} works here, and nodes can also be {@linkplain TestCluster#pause paused}
+ * and resumed. Stopping, killing and all other operations on a node throw an {@link UnsupportedOperationException} and change nothing. They
+ * are unsupported because a restarted container would get another port. {@link TestCluster#close()} undoes any injected faults that are
+ * still active, and resumes paused containers. It never stops a container.
  *
  * <p>Requires {@code org.testcontainers:testcontainers-kafka} 2.x or {@code org.testcontainers:kafka} 1.21.
  */

@@ -44,13 +44,13 @@ public interface TestCluster extends AutoCloseable {
     }
 
     /**
-     * Connects to an existing cluster. Clients, workloads, assertions and {@code Recovery} work, and so do the faults
-     * that need only an admin client: moving leaders and throttling clients. Operations on processes, disks or links
-     * throw an {@link UnsupportedOperationException} and change nothing. {@link #close()} undoes open faults and
-     * disconnects; it never stops a node.
+     * Connects to an existing cluster. Clients, workloads, assertions and {@link io.quorate.testkit.fault.Recovery} work with such a
+     * cluster. You can also inject the faults that need only an admin client, which are moving leaders and throttling clients. Operations
+     * on processes, disks or network links throw an {@link UnsupportedOperationException} and change nothing. {@link #close()} undoes any
+     * injected faults that are still active, and disconnects. It never stops a node.
      *
-     * @param clientConfig {@code bootstrap.servers} and any security settings; it overrides the testkit's short
-     *     backoffs
+     * @param clientConfig {@code bootstrap.servers} and any security settings. These properties override the short client backoffs that the
+     *     testkit sets by default
      * @return the cluster
      * @throws IllegalArgumentException if {@code bootstrap.servers} is missing
      * @throws TestClusterException if the cluster does not respond
@@ -65,7 +65,7 @@ public interface TestCluster extends AutoCloseable {
     /**
      * Returns whether the test owns the nodes, so that {@link #close()} stops them.
      *
-     * @return {@code false} for an existing cluster and for a shared one
+     * @return {@code false} if the test connected to an existing cluster, or the cluster is {@linkplain TestClusterBuilder#shared() shared}
      */
     default boolean isOwn() {
         return true;
@@ -164,11 +164,11 @@ public interface TestCluster extends AutoCloseable {
     }
 
     /**
-     * Stops nodes in parallel with SIGTERM (controlled shutdown), and waits until they have exited. Ignores nodes that
-     * are not running. Windows has no SIGTERM, so there the request goes to the node's standard input.
+     * Stops nodes in parallel with SIGTERM (controlled shutdown), and waits until they have exited. Ignores nodes that are not running.
+     * Windows has no SIGTERM, so on Windows the shutdown request is written to the node's standard input.
      *
      * @param nodeIds the nodes to stop
-     * @throws UnsupportedOperationException on Windows, for a node of a shared cluster that is being reused
+     * @throws UnsupportedOperationException on Windows, if the node belongs to a shared cluster that another JVM started
      * @throws TestClusterException if a node did not exit in time and had to be killed
      */
     void stop(int... nodeIds);
@@ -260,7 +260,7 @@ public interface TestCluster extends AutoCloseable {
     Path directory();
 
     /**
-     * Returns the links of a cluster that was built with {@link TestClusterBuilder#links()}.
+     * Returns the proxied network links of a cluster that was built with {@link TestClusterBuilder#links()}.
      *
      * @return the links, closed with the cluster
      * @throws IllegalStateException if the nodes are connected directly

@@ -304,16 +304,16 @@ public final class TestClusterBuilder {
 
     /**
      * Reuses an identically configured cluster that an earlier test left running, in this JVM, another module or a previous run. Each test
-     * finds it empty: no topics, groups, transactions, ACLs, quotas, users or dynamic configs (brokers before 4.1 keep group and client
-     * metrics configs). The cluster serves one test at a time. A concurrent test, or one with another release or setting, gets another
-     * cluster.
+     * starts with no topics, groups, transactions, ACLs, quotas, users or dynamic configs. As an exception, brokers before 4.1 keep their
+     * group configs and client metrics configs. The cluster serves one test at a time. A concurrent test, or one with another release or
+     * setting, gets another cluster.
      *
-     * <p>{@link TestCluster#close()} undoes open faults and leaves the nodes running. The nodes exit ten minutes after the last use, or
-     * within seconds if the JVM that is using them is killed. {@code close()} stops a cluster that was modified (a node was added, stopped,
-     * configured or upgraded) or whose files are to be kept.
+     * <p>{@link TestCluster#close()} undoes any injected faults that are still active, and leaves the nodes running. The nodes exit ten
+     * minutes after the last use, or within seconds if the JVM that is using them is killed. However, {@code close()} stops the cluster if
+     * the test added, stopped, configured or upgraded a node, or called {@link TestCluster#keepFiles()}.
      *
-     * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster: KRaft processes without
-     * {@link #links()}, {@link #directory} or {@link #clusterId}.
+     * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster. A cluster is eligible if it uses KRaft,
+     * runs as child processes, and is built without {@link #links()}, {@link #directory} or {@link #clusterId}.
      *
      * @return this builder
      */

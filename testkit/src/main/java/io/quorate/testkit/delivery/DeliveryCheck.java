@@ -31,8 +31,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends numbered items through your application, and meanwhile crashes the application, makes its sends fail and makes brokers fail. The
- * check reports which items were lost, duplicated or reordered. Specify how to submit an item and how to read the output:
+ * Sends numbered items through your application while injecting faults. An {@link Item} is a unit of test input, such as an order. The
+ * faults crash the application, make its sends fail, and make brokers fail. The check reports which items were lost, duplicated or
+ * reordered. Specify how to submit an item and how to read the output:
  *
  * <pre>{@code
  * DeliveryCheck.on(cluster)
@@ -78,7 +79,7 @@ public final class DeliveryCheck {
          * Submits an item, and returns when the application has accepted it. From then on it must not be lost.
          *
          * @param item the item
-         * @throws Exception if it was not accepted, or if that is unknown; the item may then be delivered or not
+         * @throws Exception if the item was not accepted, or the outcome is unknown. The item is then allowed to be missing from the output
          */
         void put(Item item) throws Exception;
     }
@@ -142,12 +143,13 @@ public final class DeliveryCheck {
      * when its future completes normally.
      *
      * <p>If the future yields {@code RecordMetadata} or Spring's {@code SendResult}, the check keeps up to 32 items of a key in flight, to
-     * reveal a producer that reorders them. For any other future, a check with {@link #application} sends a trial burst before the first
-     * fault, and keeps several items in flight only if the burst arrives in order. In all other cases, an item is submitted only after the
-     * previous item of its key has completed.
+     * reveal a producer that reorders them. If the future yields another type and {@link #application} is set, the check first sends a
+     * trial burst of items without any fault. If the burst reaches the output in order, the check also keeps several items of a key in
+     * flight. In all other cases, an item is submitted only after the previous item of its key has completed.
      *
-     * <p>If the input sends from a thread pool, items with overlapping calls count as reordered only if one item overtakes another by more
-     * than 250 ms, and only before the first fault. The reason is that, during a fault, any thread pool can reorder its sends.
+     * <p>If the input sends from a thread pool, the pool itself can reorder items that are in flight together. Before the first fault, the
+     * check reports such items as reordered only if one overtakes another by more than 250 ms. From the first fault on, the check ignores
+     * their order, because any thread pool can reorder its sends during a fault.
      *
      * @param input the call; made by one thread for each key
      * @return this
@@ -272,7 +274,7 @@ public final class DeliveryCheck {
 
     /**
      * Lets the check run the application as a child process. The check starts it, sends it SIGKILL in the middle of its work, starts it
-     * again, and terminates it afterwards, even on failure. The output must be outside that process.
+     * again, and terminates it afterwards, even on failure. The application must store its output outside its own process.
      *
      * <p>If the application exits by itself after the first fault, the check restarts it. After each exit, the check removes the members of
      * every consumer group that has appeared since the application first started. Therefore, start any other consumers before the check.
@@ -297,7 +299,8 @@ public final class DeliveryCheck {
      *
      * <p>The check fails if the output stalls for {@link #timeout} because the rebalance does not end, or because the old instance no
      * longer reads its partitions. The new instance may stay idle until the old instance has stopped. Instances that share a
-     * {@code group.instance.id} replace each other without a rebalance, so the report lists the handover of partitions as not tested.
+     * {@code group.instance.id} replace each other without a rebalance. In that case, the report states that the handover of partitions was
+     * not tested.
      *
      * @return this
      */
@@ -307,9 +310,10 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Adds an outage of a dependency, such as the application's database. The check stops the dependency, and waits up to 20 seconds for
-     * the application to give up on an item. The outage then continues for {@link #faultDuration}. If the application does not resume its
-     * work afterwards, the check restarts it. The dependency is started again even if the check fails.
+     * Adds an outage of a dependency, such as the application's database. The check stops the dependency, and waits for the application to
+     * stop retrying an item. This wait lasts at most 20 seconds or {@link #faultDuration}, whichever is longer. The outage then continues
+     * for at least {@link #faultDuration}. If the application does not resume its work afterwards, the check restarts it. The dependency is
+     * started again even if the check fails.
      *
      * @param name its name in the report
      * @param stopHook makes it unavailable
@@ -329,10 +333,10 @@ public final class DeliveryCheck {
 
     /**
      * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}. Unlike a
-     * crash, these hooks preserve in-memory state such as buffers and caches, so {@link DeliveryReport#assertConclusive} fails. Prefer
-     * {@link #application}. If the input reports offsets, as {@link #inputTopic} does, the report says whether the application committed
-     * offsets before their items reached the output. Such a commit is a bug, unless the application has stored the items, for example in an
-     * outbox.
+     * crash, these hooks preserve in-memory state such as buffers and caches. The check then cannot show that the application survives a
+     * crash, so {@link DeliveryReport#assertConclusive} fails. Prefer {@link #application}. If the input reports offsets, as
+     * {@link #inputTopic} does, the report says whether the application committed offsets before their items reached the output. Such a
+     * commit is a bug, unless the application has stored the items, for example in an outbox.
      *
      * @param stopHook stops the application, or at least its consumers
      * @param startHook starts it again
@@ -346,9 +350,9 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Selects the built-in faults; the check fails if one of them cannot be injected. If not set, all but
-     * {@link DeliveryFault#ABORTED_TRANSACTIONS} run, and those that do not apply are skipped and listed in the report. Without
-     * {@link #application}, {@link DeliveryFault#FAILED_SENDS} runs only under the conditions that it documents.
+     * Selects the built-in faults. The check fails if a selected fault cannot be injected. By default, the check runs all faults except
+     * {@link DeliveryFault#ABORTED_TRANSACTIONS}, skips any fault that does not apply, and lists the skipped faults in the report. If
+     * {@link #application} is not set, see {@link DeliveryFault#FAILED_SENDS} for the conditions under which that fault runs.
      *
      * @param faults the faults; pass none to run only the faults of {@link #fault} and {@link #dependency}
      * @return this
@@ -360,7 +364,7 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Adds a fault of your own. Any fault that it leaves active in {@code Faults} is undone after {@link #faultDuration}.
+     * Adds a fault of your own. Any fault that the action leaves active in {@link Faults} is undone after {@link #faultDuration}.
      *
      * @param name its name in the report
      * @param action injects it, for example {@code faults -> faults.killRack("b")}
@@ -383,7 +387,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets the seed, which decides the order of the faults and the choice among equally busy brokers. If not set, 1.
+     * Sets the seed, which decides the order of the faults. The seed also decides which broker a fault affects if several brokers are
+     * equally busy. If not set, 1.
      *
      * @param newSeed any number
      * @return this
@@ -405,8 +410,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets the highest rate of the input, over all keys, apart from short bursts. The application must be able to process items faster than
-     * this rate. The check lowers the rate while the application catches up. If not set, 40.
+     * Sets the maximum number of items per second, over all keys. Short bursts may exceed this rate. The application must be able to
+     * process items faster than this rate. The check lowers the rate while the application catches up. If not set, 40.
      *
      * @param rate 1 to 1,000
      * @return this
@@ -433,9 +438,10 @@ public final class DeliveryCheck {
      * after the last input. Raise it above the longest delay of the application's retries. If not set, 90 seconds. Without
      * {@link #application}, the default wait for the first items is 30 seconds.
      *
-     * <p>After failed sends or the outage of a dependency, the check restarts an application that delivers nothing new for 8 seconds. In
-     * three cases, the application instead gets the full timeout to retry, unless one of its consumers has left its group: after
-     * {@link DeliveryFault#BELOW_MIN_ISR}, after a redeployment, and after a dependency's outage in a run that has no crash faults.
+     * <p>After some faults, the check restarts an application that has stopped delivering items. After failed sends, the check waits 8
+     * seconds before the restart. After {@link DeliveryFault#BELOW_MIN_ISR} or a redeployment, the check waits for the full timeout, so
+     * that the application can retry. After the outage of a dependency, the check waits 8 seconds if the run includes faults that crash the
+     * application, and otherwise for the full timeout. In each case, the wait is only 8 seconds if a consumer has left its group.
      *
      * @param duration a positive duration
      * @return this
@@ -462,8 +468,8 @@ public final class DeliveryCheck {
      *
      * @return the report, on which to assert the guarantee that the application promises
      * @throws IllegalStateException if the configuration is incomplete
-     * @throws WorkloadException if items do not go through the application and the cluster before any fault, a hook fails, a client
-     *     of the application uses another cluster, or the cluster does not show the effect of a fault
+     * @throws WorkloadException if items do not pass through the application and the cluster before the first fault. It is also thrown if a
+     *     hook fails, a client of the application uses another cluster, or the cluster does not show the effect of a fault
      * @throws AssertionError if the application does not recover from a fault, or no traffic flowed during one
      */
     public DeliveryReport run() {
