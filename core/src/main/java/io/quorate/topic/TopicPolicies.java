@@ -178,7 +178,10 @@ public final class TopicPolicies {
         if (names.names().isEmpty() || !owned.names().isEmpty()) {
             return exact.build(scopes);
         }
-        return exact.rules(rules()).owned(names).build();
+        return exact.owned(names)
+                .build(scopes.stream()
+                        .map(scope -> new PolicyScope(scope.patterns(), scope.rules(), names, Ownership.none()))
+                        .toList());
     }
 
     /**

@@ -180,6 +180,27 @@ class TopicRulesTest {
     }
 
     @Test
+    void takingOwnershipKeepsTheRulesOfEveryMergedDeclaration() {
+        TopicPolicies sizes = TopicPolicies.builder()
+                .rules(TopicRules.builder().partitionsBetween(4, 8).build())
+                .build();
+        TopicPolicies names = TopicPolicies.builder()
+                .rules(TopicRules.builder().namePattern("[a-z]+").build())
+                .build();
+
+        TopicPolicies owning = TopicPolicies.merge(List.of(sizes, names)).exactFor(Ownership.of("a*"));
+
+        assertThat(owning.validate(new Seen()
+                                .topic("a1", 1, GOOD)
+                                .topic("b1", 1, GOOD)
+                                .state())
+                        .drifts())
+                .filteredOn(drift -> drift instanceof TopicDrift.RuleBroken)
+                .extracting(TopicDrift::topic)
+                .containsExactly("a1", "a1");
+    }
+
+    @Test
     void aPatternThatFallsShortOfAnotherFilesRuleDoesNotRepairIt() {
         TopicPolicies platform = TopicPolicies.builder()
                 .rules(TopicRules.builder().partitionsBetween(4, 8).build())
