@@ -35,9 +35,9 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         UNDECLARED_RIGHT(Risk.UNKNOWN_OWNER),
         /** An undeclared DENY ACL exists on an owned resource. */
         UNDECLARED_DENIAL(Risk.UNKNOWN_OWNER),
-        /** A declared principal has an undeclared ACL on a resource that the policy does not own. Not a violation. */
+        /** A declared principal has an undeclared ACL on a resource that the policy does not own. This is not a violation. */
         OTHER_RIGHT(Risk.NONE),
-        /** A declared quota is not set, and setting it tightens no client's effective limit. */
+        /** A declared quota is not set, and setting it would not tighten any client's effective limit. */
         MISSING_LIMIT(Risk.SAFE),
         /** The quota is lower than declared. */
         LOW_LIMIT(Risk.SAFE),
@@ -47,7 +47,7 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         UNDECLARED_LIMIT(Risk.UNKNOWN_OWNER),
         /** A declared user lacks a required SCRAM credential. */
         MISSING_USER(Risk.IMPOSSIBLE),
-        /** An undeclared SCRAM user has an owned name. Not a violation. */
+        /** An undeclared SCRAM user has an owned name. This is not a violation. */
         UNDECLARED_USER(Risk.NONE),
         /** The state could not be read: the request was denied, the cluster was unreachable, or the feature is disabled. */
         NOT_READABLE(Risk.IMPOSSIBLE),
@@ -93,7 +93,7 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         return kind.risk != Risk.NONE;
     }
 
-    /** {@return the human-readable difference, without its subject} */
+    /** {@return a human-readable description of the difference, without its subject} */
     public String describe() {
         return seen;
     }

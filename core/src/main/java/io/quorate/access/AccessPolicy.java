@@ -47,7 +47,7 @@ public final class AccessPolicy {
         return NONE;
     }
 
-    /** {@return a builder without any declaration} */
+    /** {@return an empty builder} */
     public static Builder builder() {
         return new Builder();
     }

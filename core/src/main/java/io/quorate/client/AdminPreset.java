@@ -30,7 +30,7 @@ public final class AdminPreset {
     }
 
     /**
-     * Returns settings for polling the controllers directly, even while no broker responds. Needs Kafka 3.7 (KIP-919).
+     * Returns settings for polling the controllers directly, even while no broker responds. Needs Kafka 3.7 or later (KIP-919).
      *
      * @param bootstrapControllers comma-separated {@code host:port} addresses of controllers
      * @param clientId the name in quotas, logs and metrics

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of an audit.
+ * The result of auditing a client configuration.
  *
  * @param role the kind of client
  * @param goal the goal that the configuration was audited against

@@ -28,12 +28,13 @@ import java.util.Map;
  * }</pre>
  *
  * <p>A placeholder such as {@code ${ACKS:all}} is resolved from the files and environment variables, or else from its default value. The
- * audit reports an unresolved placeholder as unknown. YAML needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
- * Immutable.
+ * audit reports an unresolved placeholder as unknown. Kafka config keys under an application's own prefix, such as
+ * {@code kafka.properties.acks}, are also read as the settings of a client.
  *
- * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}. The Quarkus profile is {@code prod} unless you name another. Kafka
- * config keys under an application's own prefix, such as {@code kafka.properties.acks}, are also read as the settings of a client. Files of
- * brokers, MirrorMaker, Micronaut and Spring Cloud Stream are refused.
+ * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}. The Quarkus profile is {@code prod} unless you name another.
+ *
+ * <p>Config files for brokers, MirrorMaker, Micronaut and Spring Cloud Stream are refused. Reading YAML files requires
+ * {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency. This class is immutable.
  */
 public final class ClientConfigFile {
     private static final AuditFinding MARK = new AuditFinding(
@@ -53,7 +54,7 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Reads one file alone, without profiles.
+     * Reads a single file, without applying profiles.
      *
      * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
      * @return its clients
@@ -83,7 +84,7 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Reads a file as {@link #read(Path, List)} does, for an application with variables in its environment.
+     * Reads a file as {@link #read(Path, List)} does, and also applies the application's environment variables.
      *
      * @param file a file in UTF-8 or UTF-16; a properties file may also be in ISO-8859-1
      * @param profiles the active profiles, in order; if the list is empty, the profiles that the files activate are used
@@ -175,7 +176,7 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Returns the settings of the first client with a role. Use {@link #clients(ClientRole)} if there may be several.
+     * Returns the settings of the first client that has the given role. Use {@link #clients(ClientRole)} if there may be several.
      *
      * @param role the kind of client
      * @return the settings by Kafka config key, including secrets; empty if the file has no such client

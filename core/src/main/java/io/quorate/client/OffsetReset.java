@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * Where a consumer starts if its group has no committed offset, or if the committed offset is out of range. There is no good default:
- * {@code latest} skips existing records, {@code earliest} reads everything again.
+ * {@code latest} skips existing records, and {@code earliest} reads everything again.
  */
 public final class OffsetReset {
     private final String value;
@@ -14,11 +14,7 @@ public final class OffsetReset {
         this.value = value;
     }
 
-    /**
-     * Starts at the earliest retained record: nothing is skipped, but all records may be reprocessed.
-     *
-     * @return the reset strategy
-     */
+    /** {@return the strategy that starts at the earliest retained record} Nothing is skipped, but all records may be reprocessed. */
     public static OffsetReset earliest() {
         return new OffsetReset("earliest");
     }
@@ -34,11 +30,11 @@ public final class OffsetReset {
     }
 
     /**
-     * Starts at the given duration before the current time. Needs kafka-clients 4.0 (KIP-1106).
+     * Starts at the offset that corresponds to the current time minus the given duration. Needs kafka-clients 4.0 or later (KIP-1106).
      *
-     * @param ago how long ago; not negative
+     * @param ago how far back in time to start; must not be negative
      * @return the reset strategy
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if the duration is negative
      */
     public static OffsetReset byDuration(Duration ago) {
         if (ago.isNegative()) {

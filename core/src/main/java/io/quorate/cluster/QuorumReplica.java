@@ -17,9 +17,9 @@ public record QuorumReplica(int nodeId, Uuid directoryId, Progress progress) {
     /**
      * The replication progress of a metadata log replica, as reported by the leader.
      *
-     * @param logEndOffset the end of its log
-     * @param lastFetchedAt when it last fetched from the leader; empty if never, or if the brokers do not report it
-     * @param lastCaughtUpAt when it was last caught up; empty if never, or if the brokers do not report it
+     * @param logEndOffset the replica's log end offset
+     * @param lastFetchedAt when the replica last fetched from the leader; empty if it never did, or the brokers do not report the time
+     * @param lastCaughtUpAt when the replica was last caught up; empty if it never was, or the brokers do not report the time
      */
     public record Progress(long logEndOffset, Optional<Instant> lastFetchedAt, Optional<Instant> lastCaughtUpAt) {}
 }

@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * Whether a topic listing is complete. Kafka omits the topics that the principal may not describe, without an error, so check the
- * visibility before you decide anything about a whole broker or cluster. Immutable.
+ * Whether a topic listing is complete. Kafka silently omits the topics that the principal may not describe, so check the visibility before
+ * you decide anything about a whole broker or cluster. Immutable.
  *
- * <p>If topics are hidden, or the listing cannot be verified, Quorate's health check reports the status {@code UNKNOWN}. Its metrics then
- * report the totals of unhealthy partitions as {@code NaN}. In two cases, an unverified listing causes only an {@code INFO} finding
+ * <p>If topics are hidden, or the listing cannot be verified, Quorate's health check reports the status {@code UNKNOWN}. Quorate's metrics
+ * then report the totals of unhealthy partitions as {@code NaN}. In two cases, an unverified listing causes only an {@code INFO} finding
  * instead. The first case is a Kafka service that does not support the verification. The second case is a health policy that ignores log
  * dirs, because the verification needs the log dirs to find hidden topics.
  */
@@ -29,9 +29,9 @@ public final class TopicVisibility {
         COMPLETE,
         /** Some topics are hidden from the principal. */
         PARTIAL,
-        /** Completeness could not be checked, or the check was skipped. */
+        /** Completeness could not be verified, or the verification was skipped. */
         UNKNOWN,
-        /** Completeness could not be checked, and the caller has declared that the principal may describe every topic. */
+        /** Completeness could not be verified, and the caller has declared that the principal may describe every topic. */
         ASSUMED_COMPLETE
     }
 
@@ -53,7 +53,7 @@ public final class TopicVisibility {
     }
 
     /**
-     * Returns the visibility of a listing that lacks topics.
+     * Returns the visibility of a listing from which some topics are hidden.
      *
      * @param hiddenTopics the topics that are known to be hidden; at least one
      * @return the visibility
@@ -77,9 +77,9 @@ public final class TopicVisibility {
     }
 
     /**
-     * Returns the visibility of a listing that could not be checked.
+     * Returns the visibility of a listing that could not be verified.
      *
-     * @param reason the failure that prevented the check
+     * @param reason the failure that prevented the verification
      * @return the visibility
      */
     public static TopicVisibility unknown(Gap reason) {
@@ -116,7 +116,7 @@ public final class TopicVisibility {
         return hiddenTopics;
     }
 
-    /** {@return why the listing cannot be relied on, with the remedy; empty if it is complete or assumed to be} */
+    /** {@return why the listing cannot be relied on, with the remedy; empty if the listing is known or assumed to be complete} */
     public Optional<Gap> gap() {
         return gap;
     }

@@ -78,9 +78,9 @@ public final class ConfigDescription {
     }
 
     /**
-     * Returns the configs as JSON: {@code type}, {@code name}, and {@code configs}, each with {@code key}, {@code value}, {@code source},
-     * {@code sensitive}, {@code readOnly} and {@code synonyms} ({@code key}, {@code value}, {@code source}). A value that is sensitive or
-     * not set is left out. Later releases may add fields.
+     * Returns the configs as a JSON object with {@code type}, {@code name} and {@code configs}. Each element of {@code configs} has
+     * {@code key}, {@code value}, {@code source}, {@code sensitive}, {@code readOnly} and {@code synonyms} ({@code key}, {@code value},
+     * {@code source}). A value that is sensitive or not set is left out. Later releases may add fields.
      *
      * @return one JSON object
      */

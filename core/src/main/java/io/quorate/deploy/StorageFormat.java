@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  * arguments name no voters, so that no node with empty storage can bootstrap a second quorum.
  *
  * @param arguments the tool's arguments, excluding the SCRAM credentials
- * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Its password must also be passed to the tool,
- *     because brokers could not authenticate to create the user later
+ * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Its password must also be passed to the tool. The
+ *     user cannot be created later, because the brokers need it to authenticate
  */
 public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUser) {
     /**
@@ -53,7 +53,7 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
      * @param topology the cluster
      * @param nodeId the node
      * @param config the path of its {@code server.properties}
-     * @return the format
+     * @return the arguments and the SCRAM user
      * @throws IllegalArgumentException if the topology uses ZooKeeper, where nothing is formatted, or if controllers were added to a
      *     topology that was read from a running cluster
      */
@@ -97,7 +97,7 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
      *
      * @param tool the path of {@code kafka-storage.sh}. Text that begins with a letter, such as {@code sudo kafka-storage.sh}, is taken as
      *     a command and not quoted
-     * @return one command
+     * @return a single shell command
      */
     public String shell(String tool) {
         List<String> words = new ArrayList<>(List.of(tool.matches("(?s)[/.~$].*") ? Shell.path(tool) : tool));

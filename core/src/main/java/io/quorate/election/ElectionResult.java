@@ -80,15 +80,15 @@ public final class ElectionResult implements OperationResult {
         return failures;
     }
 
-    /** {@return the end offset of each log just after an unclean election, where it could be read} */
+    /** {@return the end offset of each log just after an unclean election; offsets that could not be read are omitted} */
     public Map<TopicPartition, Long> endOffsets() {
         return ends;
     }
 
     /**
      * Returns the committed offsets that are greater than the {@link #endOffsets()}. The groups that committed these offsets have read
-     * records that are now lost. Reset their offsets, because they could otherwise skip new records. A group or an end offset that could
-     * not be read is reported as a {@link Gap}. Such a failed read does not make the election a failure.
+     * records that are now lost. Reset their offsets, because the groups could otherwise skip new records. A group or an end offset that
+     * could not be read is reported as a {@link Gap}. Such a failed read does not make the election a failure.
      *
      * @return the committed offsets by group id; none after a preferred election
      */

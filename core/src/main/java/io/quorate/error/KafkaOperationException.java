@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An operation can fail because a resource already exists or is missing, invalid, in use or unreachable, or because access is denied. In
  * these cases, {@link #getCause()} has the exception type that {@code Admin} throws for the same problem. The type is the same even if
- * Quorate detected the problem before a broker did. If a group is still active, the cause is a {@code GroupNotEmptyException}. If the
- * caller has not accepted a risk of the change, the cause is a {@link ConsentRequiredException}. If a plan is stale, the cause is an
- * {@link OutdatedPlanException}. If there are several such failures, the first one is the cause. Rely only on the type of the cause. If
- * Quorate refuses an operation for another reason, the cause may be {@code null}.
+ * Quorate detected the problem before a broker did.
+ *
+ * <p>If a group is still active, the cause is a {@code GroupNotEmptyException}. If the caller has not accepted a risk of the change, the
+ * cause is a {@link ConsentRequiredException}. If a plan is stale, the cause is an {@link OutdatedPlanException}. If there are several such
+ * failures, the first one is the cause. Rely only on the type of the cause. If Quorate refuses an operation for another reason, the cause
+ * may be {@code null}.
  */
 public abstract class KafkaOperationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

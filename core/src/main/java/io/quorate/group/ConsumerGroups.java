@@ -33,6 +33,7 @@ import org.apache.kafka.clients.admin.Admin;
  * }
  * }</pre>
  *
+ * <p>Reads follow these rules:
  * <ol>
  *   <li>Committed offsets are read before log end offsets; otherwise a busy group would appear to be ahead of its log.
  *   <li>Each request covers at most 200 groups or 1000 partitions, and has its own timeout.
@@ -40,15 +41,14 @@ import org.apache.kafka.clients.admin.Admin;
  *       but has no committed offset for one of its partitions, the lag of that partition is {@link PartitionLag.NoCommit}, because the
  *       group's starting offset is unknown.
  *   <li>Kafka omits the groups that the principal may not describe. It also omits committed offsets in topics that the principal may not
- *       describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap.
+ *       describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap. However, this class cannot detect the omission
+ *       if one ACL allows all names and a DENY ACL hides individual groups or topics.
  * </ol>
  *
- * <p>Needs Kafka 2.4. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>This class needs Kafka 2.4 or later. With ZooKeeper before Kafka 3.8, or KRaft before 3.3, offsets are fetched one group at a time,
+ * and each group takes two round trips.
  *
- * <p>If one ACL allows all names and a DENY ACL hides individual groups or topics, this class cannot detect that Kafka omitted them. With
- * ZooKeeper before Kafka 3.8, or KRaft before 3.3, offsets are fetched one group at a time, and each group takes two round trips.
- * {@link #describeTable} reads the log end offset just after the lag, so on a busy topic the log end offset can exceed the committed offset
- * plus the lag.
+ * <p>Thread-safe. The caller owns the {@code Admin} client and closes it.
  */
 public final class ConsumerGroups {
     private final AdminCalls calls;
@@ -135,7 +135,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads one group of any type, and returns it as a human-readable table.
+     * Reads one group of any type, and returns it as a human-readable table. The log end offset is read just after the lag, so on a busy
+     * topic the log end offset can exceed the committed offset plus the lag.
      *
      * @param groupId the group id
      * @return text with the group's state, a row for each partition, and any failed reads. A row shows the committed offset, the log end
@@ -173,7 +174,7 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Lists the groups of every type: classic ones of any protocol, consumer, share and streams groups.
+     * Lists the groups of every type: classic groups with any protocol, consumer groups, share groups and Streams groups.
      *
      * @return the groups by id, in alphabetical order; partial if a coordinator did not respond
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -218,9 +219,9 @@ public final class ConsumerGroups {
          * Sets the timeout of each call. The default is 10 s, as for {@link
          * io.quorate.observe.ClusterObserver.Builder#callTimeout}.
          *
-         * @param timeout more than zero
+         * @param timeout the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if the timeout is not positive
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
@@ -240,7 +241,8 @@ public final class ConsumerGroups {
 
         /**
          * Sets which groups read with {@code isolation.level=read_committed}. Brokers do not know a group's isolation level. The lag of
-         * these groups is measured to the last stable offset, where the oldest open transaction begins. The default is none.
+         * these groups is measured to the last stable offset, where the oldest open transaction begins. By default, no group is assumed to
+         * use this isolation level.
          *
          * @param which tests a group id
          * @return this builder
@@ -252,9 +254,9 @@ public final class ConsumerGroups {
 
         /**
          * Makes {@link ConsumerGroups#observe} include share and Streams groups. For a share group, the committed offset is its start
-         * offset, and the lag is the lag that the brokers report from that offset. Both group types need kafka-clients 4.2. With an older
-         * client, each such group is reported as a failed read, that is, as a {@link io.quorate.cluster.Gap}. A group of a type that
-         * Quorate does not know yet is also reported as a gap. By default, only classic and consumer groups are read.
+         * offset, and the lag is the lag that the brokers report from that offset. Both group types need kafka-clients 4.2 or later. With
+         * an older client, each such group is reported as a failed read, that is, as a {@link io.quorate.cluster.Gap}. A group of a type
+         * that Quorate does not know yet is also reported as a gap. By default, only classic and consumer groups are read.
          *
          * @return this builder
          */
@@ -268,7 +270,7 @@ public final class ConsumerGroups {
          * group, {@link ConsumerGroup#partitions()} is unavailable with the reason {@link io.quorate.cluster.Gap.Kind#NOT_ASKED}. Skipping
          * these groups does not make the overall result partial. By default, lag is read for all groups.
          *
-         * @param topics their names
+         * @param topics the topic names
          * @return this builder
          */
         public Builder lagOfReaders(Set<String> topics) {

@@ -23,7 +23,7 @@ public sealed interface LogDirFinding extends HealthFinding {
     }
 
     /**
-     * Log dirs failed; their replicas are offline until the broker is restarted with a disk that works.
+     * Log dirs have failed. Their replicas are offline until the broker is restarted with a disk that works.
      *
      * @param logDirs the failed log dirs
      * @param problem the error that the broker reports for the first of them
@@ -84,7 +84,7 @@ public sealed interface LogDirFinding extends HealthFinding {
      * Log dirs are low on disk space. For the fullest log dir, {@link #remedy()} suggests a reassignment goal that would free space, and
      * {@link #what()} names the largest topics. {@code what()} also reports how much of the volume is used by data other than the replicas
      * in that log dir. This other data includes indexes, the metadata log, and other log dirs on the same volume. It also includes replicas
-     * that are being deleted or copied from another log dir.
+     * that are being deleted, and replicas that are being copied from another log dir.
      *
      * <p>These details are missing if you construct the finding from your own list of log dirs. {@code equals} ignores the details.
      *

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 /** Health findings about the metadata quorum. */
 public sealed interface QuorumFinding extends HealthFinding {
     /**
-     * The metadata quorum could not be read. Without a quorum, brokers keep serving their last metadata and the cluster can appear healthy,
-     * so the rest of the report is stale.
+     * The metadata quorum could not be read, so treat the rest of the report as stale. Without a quorum, brokers keep serving their last
+     * metadata, and the cluster can appear healthy.
      *
      * @param gap the cause of the failure
      */
@@ -115,7 +115,7 @@ public sealed interface QuorumFinding extends HealthFinding {
      *
      * @param behind the node ids of the lagging voters
      * @param voters the number of voters
-     * @param tolerated how many may be down before the finding is critical
+     * @param tolerated how many voters may be down before the finding is critical
      * @param replaced the lagging voters whose metadata directory was replaced. Restarting these voters does not return them to the quorum
      */
     record Degraded(List<Integer> behind, int voters, int tolerated, List<ReplacedVoter> replaced)
@@ -127,11 +127,11 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         /**
-         * Creates a finding in which no voter's disk was replaced.
+         * Creates a finding in which no voter's metadata directory was replaced.
          *
          * @param behind the node ids of the lagging voters
          * @param voters the number of voters
-         * @param tolerated how many may be down before the finding is critical
+         * @param tolerated how many voters may be down before the finding is critical
          */
         public Degraded(List<Integer> behind, int voters, int tolerated) {
             this(behind, voters, tolerated, List.of());

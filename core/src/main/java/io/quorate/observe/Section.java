@@ -7,9 +7,9 @@ package io.quorate.observe;
  * <p>Later releases may add constants.
  */
 public enum Section {
-    /** The metadata quorum. Needs Kafka 3.3 and KRaft. */
+    /** The metadata quorum. Needs Kafka 3.3 or later in KRaft mode. */
     QUORUM,
-    /** The finalized features. Needs Kafka 2.7. */
+    /** The finalized features. Needs Kafka 2.7 or later. */
     FEATURES,
     /** Topics and partitions. */
     TOPICS,
@@ -17,8 +17,8 @@ public enum Section {
     TOPIC_CONFIGS,
     /** The broker configs that affect safety, and the cluster-wide defaults. */
     BROKER_CONFIGS,
-    /** The ongoing reassignments. Needs Kafka 2.4. */
+    /** The ongoing reassignments. Needs Kafka 2.4 or later. */
     REASSIGNMENTS,
-    /** The log dirs and the sizes of their replicas. Free space needs Kafka 3.3 (KIP-827). */
+    /** The log dirs and the sizes of their replicas. Free space is reported only by Kafka 3.3 or later (KIP-827). */
     LOG_DIRS
 }

@@ -102,7 +102,10 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
         return count(Status.PLANNED) + count(Status.LEFT_OUT) > 0 ? 2 : 0;
     }
 
-    /** {@return a human-readable report with a line for each difference, by subject; many subjects with identical lines are summarized} */
+    /**
+     * {@return a human-readable report with a line for each difference, grouped by subject} If many subjects have identical lines, the
+     * report summarizes them.
+     */
     public String describe() {
         StringBuilder text = new StringBuilder("Cluster " + clusterId + ": " + inShort());
         for (List<Entry> entries : sections.values()) {

@@ -10,7 +10,7 @@ public enum DataSafety {
     /** Some partitions lose all replicas: their records can be recovered only from the lost disks. */
     ON_LOST_NODES;
 
-    /** {@return a human-readable answer to whether the data is safe} */
+    /** {@return a human-readable statement of whether the data is safe} */
     public String describe() {
         return switch (this) {
             case SAFE -> "yes";

@@ -4,9 +4,9 @@ package io.quorate.backup.cutover;
 /** Maps topic names on the source cluster to those on the target. */
 public sealed interface TopicMapping {
     /**
-     * Returns the name at the target.
+     * Returns the name that a topic has on the target cluster.
      *
-     * @param sourceTopic the name at the source
+     * @param sourceTopic the topic's name on the source cluster
      * @return the name of the mirrored topic; a topic name prefix maps to the corresponding prefix on the target
      */
     String targetName(String sourceTopic);

@@ -182,8 +182,8 @@ public final class RestoreOptions {
         }
 
         /**
-         * Allows adding partitions to existing topics that have fewer than in the backup. Keys then map to different partitions. By
-         * default, such a step is refused.
+         * Allows adding partitions to existing topics that have fewer partitions than the backup specifies. Keys then map to different
+         * partitions. By default, such a step is refused.
          *
          * @return this builder
          */
@@ -193,8 +193,8 @@ public final class RestoreOptions {
         }
 
         /**
-         * Accepts risks of restoring {@code min.insync.replicas}, for example while a broker is lost. If not set, a risky change is
-         * refused, and the refusal names its risks.
+         * Accepts the given risks for steps that restore {@code min.insync.replicas}. Such a change can be risky, for example, while a
+         * broker is down. If not set, a risky change is refused, and the refusal names its risks.
          *
          * @param risks the accepted risks, for all topics and brokers
          * @return this builder
@@ -220,8 +220,8 @@ public final class RestoreOptions {
         }
 
         /**
-         * Accepts that a refused step is left undone. It is then reported as {@link RestoreStep.NotPossible}, a warning, and the restore
-         * can succeed without it. Calls are cumulative. Has no effect on a step that is not refused.
+         * Skips the given step if it is refused. The step is then reported as {@link RestoreStep.NotPossible}, which is a warning, and the
+         * restore can succeed without it. Calls are cumulative. Has no effect on a step that is not refused.
          *
          * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code group billing}
          * @return this builder

@@ -32,8 +32,9 @@ import java.util.function.Supplier;
  * </ul>
  *
  * <p>Alert rules and a dashboard for these meters are in {@code io/quorate/health/quorate-alerts.yml} and {@code quorate-dashboard.json} on
- * the class path; {@code io.quorate.deploy.PrometheusRules} and {@code GrafanaDashboard} render them for one cluster. Needs
- * {@code io.micrometer:micrometer-core}, which is an optional dependency. Thread-safe.
+ * the class path; {@code io.quorate.deploy.PrometheusRules} and {@code GrafanaDashboard} render them for one cluster.
+ *
+ * <p>This class needs {@code io.micrometer:micrometer-core}, which is an optional dependency. Thread-safe.
  */
 public final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private static final Duration BLIND_AFTER = Duration.ofMinutes(1);
@@ -177,7 +178,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
          * Sets how many topics have their own series in a meter. The topics with the most unhealthy partitions have priority. The default
          * is 200.
          *
-         * @param topics 0 or more
+         * @param topics the maximum number of topics; must not be negative
          * @return this builder
          */
         public Builder maxTopics(int topics) {
@@ -187,11 +188,11 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
         /**
          * Sets how many groups have series of their own. If there are more groups, they are ranked as follows. Groups that had members or
-         * were consuming in the last 24 hours come first. Ties are decided in favor of groups that are stalled, stopped or rewound.
-         * Remaining ties are decided by the most recent activity, and then by the largest lag. A group that stopped before the monitor
-         * started therefore ranks below all running groups. If not set, the limit is 500.
+         * were consuming in the last 24 hours come first. Among groups that are equal in this respect, those that are stalled, stopped or
+         * rewound come first. Remaining ties are broken by the most recent activity, and then by the largest lag. A group that stopped
+         * before the monitor started therefore ranks below all running groups. If not set, the limit is 500.
          *
-         * @param groups 0 or more
+         * @param groups the maximum number of groups; must not be negative
          * @return this builder
          */
         public Builder maxGroups(int groups) {
@@ -203,7 +204,7 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
          * Sets how many partitions have their own ISR change counters. Partitions get counters in the order in which their ISRs first
          * change. The default is 1000.
          *
-         * @param partitions 0 or more
+         * @param partitions the maximum number of partitions; must not be negative
          * @return this builder
          */
         public Builder maxPartitions(int partitions) {
@@ -213,9 +214,9 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
         /**
          * Sets the maximum age of the latest snapshot, after which values are reported as unknown. The default is three poll intervals of
-         * the monitor, and at least one minute.
+         * the monitor or one minute, whichever is longer.
          *
-         * @param age longer than zero
+         * @param age the maximum age; must be positive
          * @return this builder
          */
         public Builder blindAfter(Duration age) {

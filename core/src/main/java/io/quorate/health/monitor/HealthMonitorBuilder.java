@@ -51,8 +51,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets a supplier of bootstrap servers, which is called for each new client. Use it if all broker addresses can change. By
-     * default, {@code bootstrap.servers} of the configs is used, and its host names are resolved again.
+     * Sets a supplier of bootstrap servers, which is called for each new client. Use it if all broker addresses can change. By default,
+     * each new client uses the configured {@code bootstrap.servers} and resolves the host names again.
      *
      * @param addresses supplies a comma-separated list of {@code host:port}
      * @return this builder
@@ -66,9 +66,9 @@ public final class HealthMonitorBuilder {
      * Sets the time between the starts of two polls. A jitter of up to 10 % keeps many monitors from polling at the same moment.
      * The default is 10 s.
      *
-     * @param between at least 100 ms
+     * @param between the interval; must be at least 100 ms
      * @return this builder
-     * @throws IllegalArgumentException if it is shorter
+     * @throws IllegalArgumentException if the duration is shorter than 100 ms
      */
     public HealthMonitorBuilder pollInterval(Duration between) {
         this.interval = atLeastShortest("pollInterval", between);
@@ -78,9 +78,9 @@ public final class HealthMonitorBuilder {
     /**
      * Sets the timeout of each call. The default is 10 s.
      *
-     * @param timeout at least 100 ms
+     * @param timeout the timeout; must be at least 100 ms
      * @return this builder
-     * @throws IllegalArgumentException if it is shorter
+     * @throws IllegalArgumentException if the duration is shorter than 100 ms
      */
     public HealthMonitorBuilder callTimeout(Duration timeout) {
         this.callTimeout = atLeastShortest("callTimeout", timeout);
@@ -88,12 +88,12 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets how often all configs, the finalized features, open transactions and tiered storage are read. Configs of new topics and
-     * brokers are read at once. The default is every 5 minutes.
+     * Sets how often all configs, the finalized features, open transactions and tiered storage are read. Configs of new topics and brokers
+     * are read immediately. The default is every 5 minutes.
      *
-     * @param between at least 100 ms
+     * @param between the interval; must be at least 100 ms
      * @return this builder
-     * @throws IllegalArgumentException if it is shorter
+     * @throws IllegalArgumentException if the duration is shorter than 100 ms
      */
     public HealthMonitorBuilder configInterval(Duration between) {
         this.ofConfigs = atLeastShortest("configInterval", between);
@@ -103,9 +103,9 @@ public final class HealthMonitorBuilder {
     /**
      * Sets how often log dirs are read. The default is every minute.
      *
-     * @param between at least 100 ms
+     * @param between the interval; must be at least 100 ms
      * @return this builder
-     * @throws IllegalArgumentException if it is shorter
+     * @throws IllegalArgumentException if the duration is shorter than 100 ms
      */
     public HealthMonitorBuilder logDirInterval(Duration between) {
         this.ofLogDirs = atLeastShortest("logDirInterval", between);
@@ -179,7 +179,8 @@ public final class HealthMonitorBuilder {
 
     /**
      * Sets which groups read with {@code isolation.level=read_committed}. Brokers do not know a group's isolation level. The lag of these
-     * groups is measured to the last stable offset, where the oldest open transaction begins. The default is none.
+     * groups is measured to the last stable offset, where the oldest open transaction begins. By default, no group is assumed to use this
+     * isolation level.
      *
      * @param which tests a group id
      * @return this builder
@@ -202,7 +203,7 @@ public final class HealthMonitorBuilder {
     /**
      * Sets a probe to run periodically. Unlike the monitor itself, it writes to the cluster. By default, there is none.
      *
-     * @param brokerProbe the probe; the caller closes it after the monitor
+     * @param brokerProbe the probe; the caller closes it after closing the monitor
      * @param everyPolls the number of polls between two runs, at least 1
      * @return this builder
      * @throws IllegalArgumentException if {@code everyPolls} is less than 1

@@ -23,10 +23,12 @@ import org.apache.kafka.clients.admin.Admin;
  * Deletes a topic, using a plan that shows whether it is still in use. A deleted topic cannot be restored, and Kafka also deletes its
  * committed offsets.
  *
- * <p>Needs Kafka 3.1, DELETE on the topic, and DESCRIBE on the groups so that the plan can list them. A plan is refused for an internal
- * topic. If groups or logs cannot be read, the plan says so but is not refused. Consumers without a group cannot be seen. If no broker
- * responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns {@code Admin} and
- * closes it.
+ * <p>A plan to delete an internal topic is refused. If groups or logs cannot be read, the plan says so but is not refused. The plan cannot
+ * detect consumers that have no group.
+ *
+ * <p>This class needs Kafka 3.1 or later. The principal needs DELETE on the topic, and also DESCRIBE on the groups so that the plan can
+ * list them. If no broker responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns
+ * the {@code Admin} client and closes it.
  */
 public final class TopicDeletion {
     private final AdminCalls calls;
@@ -58,13 +60,13 @@ public final class TopicDeletion {
     }
 
     /**
-     * Reads back a plan that another process made. The plan keeps the consumer groups and the last write time that were reviewed.
-     * {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
+     * Reads back a plan that another process made. The restored plan shows the same consumer groups and last write time as the plan that
+     * was reviewed. {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
      *
      * @param json the result of {@link TopicDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint
-     * @throws IllegalArgumentException if it is not the JSON of an executable plan of this kind
-     * @throws io.quorate.result.PlanChangedException if its changes were edited
+     * @throws IllegalArgumentException if the text is not the JSON of an executable plan of this kind
+     * @throws io.quorate.result.PlanChangedException if the planned changes were edited in the JSON
      */
     public TopicDeletionPlan restorePlan(String json) {
         TopicDeletionPlan plan = StoredJson.restore(json, TopicDeletionPlan.KIND, TopicDeletionPlan::new);
@@ -73,14 +75,16 @@ public final class TopicDeletion {
     }
 
     /**
-     * Deletes the topic by its id. Nothing is deleted if the plan has problems, the consent is missing, the cluster id or topic id differs,
-     * or the topic is used more than the plan says. Use has increased if a group has become active or has fallen further behind. Records
-     * that were written after planning also block the deletion. However, new records are allowed if the topic's newest record was less than
-     * a minute old at planning time, because the plan then already warned of a running producer.
+     * Deletes the topic by its id. Nothing is deleted if the plan has problems, the consent is missing, or the cluster id or topic id
+     * differs from the one in the plan.
+     *
+     * <p>The deletion is also refused if a group that reads the topic has become active or has fallen further behind since planning.
+     * Records that were written after planning block the deletion too. However, new records are allowed if the topic's newest record was
+     * less than a minute old at planning time, because the plan then already warned of a running producer.
      *
      * @param plan the plan
-     * @param consents {@code DATA_LOSS} for the topic, even if it is empty
-     * @return a success if the controller has deleted the topic; brokers may list it a moment longer
+     * @param consents the consents, which must include {@code DATA_LOSS} for the topic even if the topic is empty
+     * @return a success if the controller has deleted the topic; brokers may still list the topic for a short time
      */
     public OperationResult apply(TopicDeletionPlan plan, TopicConsent... consents) {
         String topic = plan.topic();

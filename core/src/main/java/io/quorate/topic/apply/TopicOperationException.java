@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** An operation on a topic failed; nothing was changed, unless it timed out. */
+/** An operation on a topic failed. Nothing was changed, unless the operation timed out. */
 public final class TopicOperationException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

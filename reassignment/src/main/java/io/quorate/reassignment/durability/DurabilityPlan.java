@@ -75,7 +75,7 @@ public final class DurabilityPlan implements Plan {
         return steps;
     }
 
-    /** {@return why the plan is refused: every problem, not only the first; empty if it can be run} */
+    /** {@return all the problems that cause the plan to be refused; empty if the plan can be run} */
     public List<DurabilityProblem> problems() {
         return problems;
     }
@@ -104,7 +104,7 @@ public final class DurabilityPlan implements Plan {
     }
 
     /**
-     * {@return the changes of replicas and of their order, in the order of the steps} A partition can appear twice: once for a change of
+     * {@return the changes to the partitions' replica lists, in the order of the steps} A partition can appear twice: once for a change of
      * its replicas, and once for a change of their order.
      */
     public List<PartitionMove> moves() {

@@ -16,10 +16,10 @@ public interface NodeStepHandler<R> {
     R addVoter(DurabilityStep.AddVoter step);
 
     /**
-     * Replaces the voter entry of a controller that has a new disk.
+     * Replaces the voter entry of a controller that has a new disk. The default implementation calls {@link #addVoter} for the new disk.
      *
      * @param step the step
-     * @return the handler's result. The default implementation calls {@link #addVoter} for the new disk
+     * @return the handler's result
      */
     default R replaceVoter(ReplaceVoter step) {
         return addVoter(step.successor());

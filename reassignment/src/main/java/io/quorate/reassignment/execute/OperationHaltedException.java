@@ -11,7 +11,7 @@ import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/** An operation stopped before its end, leaving the cluster consistent. To continue, plan again and run the new plan. */
+/** An operation stopped before it finished, leaving the cluster consistent. To continue, plan again and run the new plan. */
 public final class OperationHaltedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

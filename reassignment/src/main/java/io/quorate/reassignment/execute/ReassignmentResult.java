@@ -22,15 +22,15 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /**
  * The result of a reassignment run.
  *
- * @param outcome how it ended
+ * @param outcome how the run ended
  * @param progress the final progress of the moves between brokers. The number of moves between log dirs is in {@link #facts()}
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
  * @param facts observations of the cluster after the run, and warnings such as a throttle or cordon change that a broker has not confirmed
  * @param owed the cleanup that is pending, such as a throttle on a broker that is down. The next run with the same journal does this
  *     cleanup, even if it executes another plan
- * @param failure why it failed, or did not finish
+ * @param failure why the run failed or did not finish
  * @param timeline the progress over time, in at most 500 points
- * @param took how long it took
+ * @param took how long the run took
  */
 public record ReassignmentResult(
         Outcome outcome,
@@ -42,9 +42,9 @@ public record ReassignmentResult(
         List<ReassignmentProgress> timeline,
         Duration took)
         implements OperationResult {
-    /** The result of a reassignment run. */
+    /** How a reassignment run ended. */
     public enum Outcome {
-        /** The run read the cluster at the end, and the goal was met. Topics that were deleted during the run are ignored. */
+        /** A final check of the cluster confirmed that the goal is met. Topics that were deleted during the run are ignored. */
         COMPLETED,
         /** The run finished, but the goal is not met. None of the run's moves is in flight. */
         INCOMPLETE,
@@ -55,7 +55,10 @@ public record ReassignmentResult(
         CANCELLED,
         /** After {@link ReassignmentExecution#drainAndStop()}, the run finished the moves in flight and started no others. */
         DRAINED,
-        /** The handle was closed: moves in flight continue in Kafka, under the throttle. To resume, start the same plan again. */
+        /**
+         * The {@link ReassignmentExecution} was closed. Moves in flight continue in Kafka, under the throttle. To resume, start the same
+         * plan again.
+         */
         DETACHED,
         /** The run stopped because of an error. To resume, start the same plan again. */
         FAILED

@@ -29,8 +29,8 @@ public final class PlanId {
      * Returns the id of a plan.
      *
      * @param plan the plan
-     * @return 32 hexadecimal digits that depend on the cluster's id, the ids of the topics, the replicas before and after and the log dirs.
-     *     The id of a plan without moves depends on its goal instead
+     * @return 32 hexadecimal digits that depend on the cluster id, the topic ids, the original and target replicas of each move, and the
+     *     target log dirs. The id of a plan without moves depends on its goal instead
      */
     public static String of(ReassignmentPlan plan) {
         Map<String, Uuid> topicIds = new HashMap<>();

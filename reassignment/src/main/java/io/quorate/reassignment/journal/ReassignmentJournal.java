@@ -4,7 +4,8 @@ package io.quorate.reassignment.journal;
 import java.util.List;
 
 /**
- * Stores the state that a run needs to continue after its process has died. One process at a time owns the journal of a cluster.
+ * Stores the state of a reassignment run, so that the run can be resumed after its process has died. One process at a time owns the journal
+ * of a cluster.
  *
  * <p>The built-in journals are {@link MemoryJournal}, {@link FileJournal} and {@link TopicJournal}. Your own implementation must follow the
  * contract of each method. Thread-safe.
@@ -18,17 +19,17 @@ public interface ReassignmentJournal {
      * @return a session to read and append records; the caller closes it
      * @throws JournalOwnershipException if another run owns the journal and cannot be fenced. If the journal supports fencing, the earlier
      *     owner gets this exception at its next {@link JournalSession#append}
-     * @throws JournalException if it cannot be read or written
+     * @throws JournalException if the journal cannot be read or written
      */
     JournalSession open(String clusterId, String planId);
 
     /**
-     * Lists the plans of a cluster that have not ended or still have throttles or cordons to restore. For these plans,
-     * {@link JournalState#isSettled()} is false. Does not take ownership.
+     * Lists a cluster's plans that have not ended, or that still have throttles or cordons to restore. For these plans,
+     * {@link JournalState#isSettled()} is false. This method does not take ownership of the journal.
      *
      * @param clusterId the cluster
      * @return the plan ids, oldest first
-     * @throws JournalException if it cannot be read
+     * @throws JournalException if the journal cannot be read
      */
     List<String> unfinished(String clusterId);
 }

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A journal in a compacted Kafka topic of one partition, so that any machine can resume a run that another machine began. Each record has a
- * key of its own, so compaction keeps all records of a plan until the plan has ended. The journal then deletes the records with tombstones.
- * Opening the journal reads the whole topic: unfinished plans, and records that are not yet compacted.
+ * A journal in a compacted, single-partition Kafka topic, so that any machine can resume a run that another machine began. Each record has
+ * a key of its own, so compaction keeps all records of a plan until the plan has ended. The journal then deletes the records by writing
+ * tombstones. Opening the journal reads the whole topic: unfinished plans, and records that are not yet compacted.
  *
  * <p>One process at a time owns a cluster's journal. Ownership is a {@linkplain Builder#lease(Duration) lease}, which expires unless the
  * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a
@@ -39,8 +39,8 @@ public final class TopicJournal implements ReassignmentJournal {
     /**
      * Returns a builder.
      *
-     * @param clientConfig the client settings for the cluster that has the topic: {@code bootstrap.servers} and security. It may be another
-     *     cluster than the one whose partitions are reassigned.
+     * @param clientConfig the client settings for the cluster that has the topic: {@code bootstrap.servers} and security. This cluster may
+     *     be different from the one whose partitions are reassigned.
      * @return a builder
      */
     public static Builder builder(Map<String, Object> clientConfig) {
@@ -79,7 +79,7 @@ public final class TopicJournal implements ReassignmentJournal {
         /**
          * Sets the topic.
          *
-         * @param topic the topic's name. The {@code cleanup.policy} of an existing topic must be exactly {@code compact}. If not set,
+         * @param topic the topic's name. The {@code cleanup.policy} of an existing topic must be exactly {@code compact}. The default is
          *     {@code __quorate_reassignment}.
          * @return this builder
          */
@@ -91,9 +91,9 @@ public final class TopicJournal implements ReassignmentJournal {
         /**
          * Sets how long each call to the brokers may take.
          *
-         * @param callTimeout at least a second. If not set, 30 s.
+         * @param callTimeout the timeout; must be at least one second. The default is 30 s.
          * @return this builder
-         * @throws IllegalArgumentException if it is less than a second
+         * @throws IllegalArgumentException if the timeout is less than one second
          */
         public Builder callTimeout(Duration callTimeout) {
             if (callTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
@@ -107,7 +107,7 @@ public final class TopicJournal implements ReassignmentJournal {
          * Sets how long an owner may go without renewing its lease before another process takes over. {@code open} waits up to that long
          * after a crash.
          *
-         * @param duration at least 3 s. If not set, 30 s.
+         * @param duration the duration of the lease; must be at least 3 s. The default is 30 s.
          * @return this builder
          */
         public Builder lease(Duration duration) {
@@ -118,7 +118,7 @@ public final class TopicJournal implements ReassignmentJournal {
         /**
          * Sets the clock used for waiting.
          *
-         * @param time the clock. If not set, the system's.
+         * @param time the clock. The default is the system clock.
          * @return this builder
          */
         public Builder time(Time time) {

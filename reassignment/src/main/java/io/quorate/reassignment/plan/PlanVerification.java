@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  *
  * @param findings the errors in the plan, each with the values involved; empty if its figures are correct and it violates no rule
  * @param drift the changes in the cluster since the plan was made; empty if there are none
- * @param recomputed the number of moves and bytes as the check counted them. The lower bounds are computed again from the brokers that the
- *     plan lists in {@link MovementBound#cut()}
+ * @param recomputed the number of replicas and bytes that the plan moves, as counted by the check, with a lower bound for each. A plan
+ *     justifies its lower bounds with a set of brokers ({@link MovementBound#cut()}), and the check uses the same set to recompute them
  */
 public record PlanVerification(List<String> findings, List<String> drift, MovementBound recomputed) {
     /** Copies the lists. */

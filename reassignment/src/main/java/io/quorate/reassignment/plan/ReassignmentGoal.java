@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
  * ReassignmentPlan plan = Reassignments.of(quorate).plan(ReassignmentGoal.decommission(3));
  * }</pre>
  *
- * <p>A topic is hidden if the principal may not describe it. These rules apply if topics are hidden, or their visibility cannot be checked:
+ * <p>A topic is hidden if the principal may not describe it. The following rules apply if topics are hidden, or their visibility cannot be
+ * checked:
  *
  * <ul>
  *   <li>{@code Decommission}, {@code ReplaceBroker} and {@code EvacuateLeadership} are refused, unless the hidden topics are known and the
@@ -31,7 +32,7 @@ import java.util.stream.IntStream;
  *
  * <p>Visibility is checked during planning, at the start of a run, and before a run reports success.
  *
- * <p>Later releases may add goals, so a switch over them needs a default.
+ * <p>Later releases may add goals, so a switch over them needs a {@code default} case.
  */
 public sealed interface ReassignmentGoal {
     /** Gives every broker its share of replicas. Uses {@link MovementPolicy#FULL_BALANCE} by default. */
@@ -54,10 +55,10 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves all replicas off brokers, which may be dead. Name all lost brokers in one goal, because an offline broker that is not named
-     * keeps its replicas. Before Kafka 4.3, a partition that keeps an offline replica cannot finish moving until that broker is back. If
-     * the partition is also below {@code min.insync.replicas}, its move cannot be cancelled either. The planner therefore refuses such a
-     * move when it plans from an observed cluster state. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     * Moves all replicas off the given brokers, even if they are offline. Name all lost brokers in one goal, because an offline broker that
+     * is not named keeps its replicas. Before Kafka 4.3, a partition that keeps an offline replica cannot finish moving until that broker
+     * is back. If the partition is also below {@code min.insync.replicas}, its move cannot be cancelled either. The planner therefore
+     * refuses such a move when it plans from an observed cluster state. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      *
      * @param brokers the node ids of the brokers to remove
      */
@@ -94,9 +95,9 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Sets the replication factor of every partition in scope. An increase only adds replicas. A decrease only removes replicas: first
-     * offline replicas, then out-of-sync replicas, then replicas that share a rack, and then replicas on the fullest broker. The preferred
-     * leader is never removed while it is live. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     * Sets the replication factor of every partition that the request covers. An increase only adds replicas. A decrease only removes
+     * replicas: first offline replicas, then out-of-sync replicas, then replicas that share a rack, and then replicas on the fullest
+     * broker. The preferred leader is never removed while it is live. Uses {@link MovementPolicy#FORCED_ONLY} by default.
      *
      * @param replicationFactor the replication factor of topics that {@code byTopic} does not name; 0 leaves them unchanged
      * @param byTopic the replication factors of individual topics
@@ -121,7 +122,7 @@ public sealed interface ReassignmentGoal {
         /**
          * Returns the target replication factor of a topic.
          *
-         * @param topic its name
+         * @param topic the topic name
          * @return the replication factor, or 0 if it is left unchanged
          */
         public int factorOf(String topic) {
@@ -133,12 +134,16 @@ public sealed interface ReassignmentGoal {
      * Moves replicas off the fullest brokers until no broker stores more than a given multiple of its fair share of the bytes. The plan
      * moves nothing else, and copies as few bytes as possible.
      *
-     * <p>The plan is empty and has a warning if the improvement would be too small. By default, at least one broker's excess must shrink by
-     * more than 2 % of its movable bytes. In general, this threshold is two fifths of the
-     * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}. If a plan warns that a broker stays above the limit, a second
-     * plan may move more off that broker, because the planner does not try every placement of large replicas.
+     * <p>The plan is empty and has a warning if the improvement would be too small. The plan must reduce the bytes above the limit by more
+     * than a threshold on at least one broker. By default, the threshold is 2 % of the total size of that broker's replicas, counting only
+     * those that are allowed to move. This percentage is two fifths of the
+     * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}.
      *
-     * @param mostOfShare how many times its share a broker may hold, for example 1.2; shares are proportional to broker capacity
+     * <p>If a plan warns that a broker stays above the limit, a second plan may move more off that broker, because the planner does not try
+     * every placement of large replicas.
+     *
+     * @param mostOfShare the largest multiple of its fair share that a broker may store, for example 1.2; shares are proportional to broker
+     *     capacity
      */
     record RelieveBrokers(double mostOfShare) implements ReassignmentGoal {
         /**
@@ -153,15 +158,15 @@ public sealed interface ReassignmentGoal {
             }
         }
 
-        /** {@return how many times its share a broker may hold; the same as {@link #mostOfShare()}} */
+        /** {@return the largest multiple of its fair share that a broker may store; the same as {@link #mostOfShare()}} */
         public double maxShare() {
             return mostOfShare;
         }
     }
 
     /**
-     * Moves replicas off the fullest disks until none exceeds a usage limit. It moves nothing else, and
-     * copies as few bytes as possible. Receiving brokers stay below the limit. Needs Kafka 3.3, which reports disk sizes (KIP-827).
+     * Moves replicas off the fullest disks until none exceeds a usage limit. It moves nothing else, and copies as few bytes as possible.
+     * Receiving brokers stay below the limit. Needs Kafka 3.3 or later, which reports disk sizes (KIP-827).
      *
      * <p>Usage includes files that are not replicas. Kafka deletes moved replicas after {@code log.segment.delete.delay.ms} (one minute by
      * default), and the run waits for the deletion. The run is incomplete if a disk then exceeds the limit by more than the request's
@@ -193,10 +198,13 @@ public sealed interface ReassignmentGoal {
      * bytes, plus the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}. Shares are proportional to disk
      * size, if known. Nothing crosses the network, and as few bytes as possible are copied.
      *
-     * <p>The plan is empty if the improvement would be too small. By default, at least one log dir's excess must shrink by 2 % of its
-     * movable bytes or more. In general, this threshold is two fifths of the tolerance. Without the threshold, normal traffic would give
-     * every new plan something to move. For the same reason, a log dir may exceed its limit by one fifth of the tolerance to take a replica
-     * that fits nowhere else.
+     * <p>The plan is empty if the improvement would be too small. The plan must reduce the bytes above the limit by at least a threshold in
+     * one or more log dirs. By default, the threshold is 2 % of the total size of that log dir's replicas, counting only those that are
+     * allowed to move. This percentage is two fifths of the tolerance. Without the threshold, normal traffic would give every new plan
+     * something to move.
+     *
+     * <p>If a replica fits nowhere else, a log dir may exceed its limit by one fifth of the tolerance to take that replica. This margin
+     * also keeps normal traffic from causing moves in the next plan.
      *
      * @param brokers the node ids of the brokers; empty for all
      */
@@ -210,7 +218,7 @@ public sealed interface ReassignmentGoal {
     /**
      * Moves all replicas of a log dir to the other log dirs of its broker, so that its disk can be removed. Nothing crosses the network.
      * The run also moves the replicas that are created in the log dir during the run. Afterwards, the broker puts new replicas there again
-     * unless you have cordoned the log dir (Kafka 4.3).
+     * unless you have cordoned the log dir (possible in Kafka 4.3 or later).
      *
      * @param broker the node id of the broker
      * @param logDir the path, as the broker reports it
@@ -250,7 +258,7 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Applies exactly this placement to the listed partitions. It is checked like any other plan.
+     * Applies exactly this placement to the listed partitions. The resulting plan is checked like any other plan.
      *
      * @param placements the replicas that partitions should have
      */
@@ -265,14 +273,14 @@ public sealed interface ReassignmentGoal {
      * Puts topics on exactly these brokers, spread evenly, like {@code kafka-reassign-partitions.sh --generate --broker-list}. Unlike that
      * tool, the plan moves only the replicas that must move. The other brokers keep their other topics and stay in use.
      *
-     * @param topics the names
+     * @param topics the topic names
      * @param brokers the node ids
      */
     record MoveTopics(Set<String> topics, Set<Integer> brokers) implements ReassignmentGoal {
         /**
          * Copies the sets.
          *
-         * @throws IllegalArgumentException if one is empty
+         * @throws IllegalArgumentException if either set is empty
          */
         public MoveTopics {
             if (topics.isEmpty()) {
@@ -319,7 +327,7 @@ public sealed interface ReassignmentGoal {
     /**
      * {@return the goal {@link MoveTopics}}
      *
-     * @param topics the names
+     * @param topics the topic names
      * @param brokers the node ids
      */
     static MoveTopics moveTopics(Set<String> topics, int... brokers) {
@@ -329,7 +337,7 @@ public sealed interface ReassignmentGoal {
     /**
      * {@return the goal {@link ChangeReplicationFactor}}
      *
-     * @param replicationFactor for every topic in scope
+     * @param replicationFactor the new replication factor of every topic that the request covers
      */
     static ChangeReplicationFactor changeReplicationFactor(int replicationFactor) {
         return new ChangeReplicationFactor(replicationFactor, Map.of());
@@ -337,8 +345,8 @@ public sealed interface ReassignmentGoal {
 
     /**
      * {@return the goal to change the replication factor of one topic, and of no other}
-     * @param topic its name
-     * @param replicationFactor 1 or more
+     * @param topic the topic name
+     * @param replicationFactor the new replication factor; must be at least 1
      */
     static ChangeReplicationFactor changeReplicationFactor(String topic, int replicationFactor) {
         return new ChangeReplicationFactor(0, Map.of(topic, replicationFactor));
@@ -347,7 +355,7 @@ public sealed interface ReassignmentGoal {
     /**
      * {@return the goal {@link RelieveBrokers}}
      *
-     * @param maxShare 1.2 allows a broker 20 % more bytes than its share
+     * @param maxShare the largest multiple of its fair share that a broker may store; for example, 1.2 allows 20 % more bytes
      */
     static RelieveBrokers relieveBrokers(double maxShare) {
         return new RelieveBrokers(maxShare);
@@ -356,7 +364,7 @@ public sealed interface ReassignmentGoal {
     /**
      * {@return the goal {@link RelieveDisks}}
      *
-     * @param maxDiskUsage 0.8 for 80 % of a disk
+     * @param maxDiskUsage the highest allowed disk usage as a fraction, for example 0.8 for 80 %
      */
     static RelieveDisks relieveDisks(double maxDiskUsage) {
         return new RelieveDisks(maxDiskUsage);

@@ -11,7 +11,7 @@ import java.util.List;
  * @param topic the topic's name
  * @param partition the partition's number
  * @param replicas node ids, the preferred leader first
- * @param logDirs for each replica the log dir that it should be in, or {@link #ANY_LOG_DIR}; empty if the brokers choose
+ * @param logDirs the target log dir of each replica, or {@link #ANY_LOG_DIR}; an empty list lets the brokers choose all log dirs
  */
 public record TargetReplicas(String topic, int partition, List<Integer> replicas, List<String> logDirs) {
     /** The log dir value that lets the broker choose. */
@@ -42,7 +42,7 @@ public record TargetReplicas(String topic, int partition, List<Integer> replicas
     }
 
     /**
-     * Returns a target that leaves the log dirs to the brokers.
+     * Returns a target that lets the brokers choose the log dirs.
      *
      * @param topic the topic's name
      * @param partition the partition's number

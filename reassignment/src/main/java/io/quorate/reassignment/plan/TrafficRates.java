@@ -29,7 +29,7 @@ public final class TrafficRates {
         /**
          * Checks the rates.
          *
-         * @throws IllegalArgumentException if one is negative, not a number, or above 10^15
+         * @throws IllegalArgumentException if a rate is negative, not a number, or above 10^15
          */
         public Rate {
             if (!(bytesIn >= 0 && bytesIn <= 1e15 && bytesOut >= 0 && bytesOut <= 1e15)) {
@@ -55,9 +55,9 @@ public final class TrafficRates {
     }
 
     /**
-     * Returns the given rates.
+     * Creates an instance from the rate of each partition.
      *
-     * @param rates by partition; a partition without an entry counts as idle, and the plan warns of it
+     * @param rates the rates by partition. A partition without an entry counts as idle, and the plan has a warning about it
      * @return the rates
      */
     public static TrafficRates of(Map<TopicPartition, Rate> rates) {
@@ -72,7 +72,7 @@ public final class TrafficRates {
     /**
      * Returns a copy of these rates with notes on the traffic that could not be measured.
      *
-     * @param limitations sentences, which a plan repeats as warnings
+     * @param limitations the notes, one sentence each. A plan includes them as warnings
      * @return the rates
      */
     public TrafficRates withLimitations(List<String> limitations) {

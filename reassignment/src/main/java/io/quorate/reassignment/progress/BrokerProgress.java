@@ -2,7 +2,7 @@
 package io.quorate.reassignment.progress;
 
 /**
- * The progress of the copies to and from one broker.
+ * The progress of copying replicas to and from one broker.
  *
  * @param broker its node id
  * @param bytesIn the bytes received

@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * A throttle config, or a part of one, that no ongoing reassignment needs. A crash or another tool may have left it, or it may be
- * intentional: only the operator can decide.
+ * A throttle config, or a part of one, that no ongoing reassignment needs. A crash or another tool may have left it behind, or it may be
+ * intentional. Only the operator can decide whether to remove it.
  *
  * @param resource the topic or the broker; the broker {@code ""} stands for the defaults of the cluster
  * @param key the config's key

@@ -21,7 +21,7 @@ public sealed interface ThrottleEvent {
      * @param resource the topic or the broker
      * @param key the config's key
      * @param found the other client's value; empty if it deleted the config
-     * @param times how often this has happened to this config
+     * @param times how many times this has happened to this config
      */
     record Reasserted(ConfigResource resource, String key, Optional<String> found, int times) implements ThrottleEvent {
         /** After so many times it is not a mistake but another operator at work. */
@@ -60,7 +60,8 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * A config could not be read or changed. The run retries the next time that it updates the throttle while the broker is online.
+     * A config could not be read or changed. The run retries the next time that it updates the throttle while the affected broker is
+     * online.
      *
      * @param resource the topic or the broker
      * @param cause Kafka's error

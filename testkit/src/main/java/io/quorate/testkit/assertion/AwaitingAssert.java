@@ -21,11 +21,11 @@ public abstract class AwaitingAssert<S extends AwaitingAssert<S>> extends Abstra
     }
 
     /**
-     * Sets the timeout of each following assertion.
+     * Sets the timeout of each subsequent assertion.
      *
-     * @param atMost the timeout, 30 seconds by default; zero polls once
+     * @param atMost the timeout, 30 seconds by default. With a timeout of zero, the cluster is polled only once
      * @return this
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if the timeout is negative
      */
     public S within(Duration atMost) {
         awaited = awaited.within(atMost);

@@ -12,13 +12,13 @@ public enum BackEnd {
      * Nodes run as containers of the official image on one network. They are started by Testcontainers, which must be on the class path
      * ({@code org.testcontainers:testcontainers}, 2.0 or later). Nodes can be stopped, killed, paused and restarted. Network, disk and
      * clock faults, security, and old or mixed releases require {@link #PROCESSES}. If the JVM is killed, Testcontainers' Ryuk removes the
-     * containers, unless it is disabled.
+     * containers, unless Ryuk is disabled.
      */
     CONTAINERS;
 
     /**
-     * Returns why this back end cannot be used here. For {@link #CONTAINERS} the first call looks for a Docker engine, which
-     * may take some seconds.
+     * Returns why this back end cannot be used here. For {@link #CONTAINERS} the first call looks for a Docker engine, which may take a few
+     * seconds.
      *
      * @return the missing prerequisite, or empty if the back end can be used
      */

@@ -33,7 +33,7 @@ public interface TestCluster extends AutoCloseable {
     }
 
     /**
-     * Connects to an existing cluster without security. See {@link #connect(Map)}.
+     * Connects to an existing cluster that uses neither authentication nor encryption. See {@link #connect(Map)}.
      *
      * @param bootstrapServers the value of {@code bootstrap.servers}
      * @return the cluster
@@ -94,11 +94,10 @@ public interface TestCluster extends AutoCloseable {
     Map<String, Object> clientConfig();
 
     /**
-     * Creates a user or a client certificate unless it exists, and waits until every running broker accepts it. Its
-     * name in ACLs is {@code User:<name>}. If the cluster has an authorizer, the principal has no permissions until you
-     * add ACLs.
+     * Creates a user or a client certificate if it does not exist yet, and waits until every running broker accepts it. The principal's
+     * name in ACLs is {@code User:<name>}. If the cluster has an authorizer, the principal has no permissions until you add ACLs.
      *
-     * @param name letters, digits, dots, underscores and dashes
+     * @param name the principal's name, which may contain only letters, digits, dots, underscores and dashes
      * @return client properties for this principal, like {@link #clientConfig()}; passwords are hidden when printed
      * @throws IllegalArgumentException if the name contains other characters
      * @throws IllegalStateException if the cluster does not authenticate clients
@@ -107,9 +106,8 @@ public interface TestCluster extends AutoCloseable {
     Map<String, Object> principal(String name);
 
     /**
-     * Gives the nodes a new key and certificate from the same authority, without a restart, and waits until every
-     * running broker presents it to new connections. Open connections are unaffected. Controllers load it at their next
-     * start.
+     * Gives the nodes a new key and certificate from the same authority, without a restart, and waits until every running broker presents
+     * the certificate to new connections. Open connections are unaffected. Controllers load it at their next start.
      *
      * @throws IllegalStateException if the testkit did not issue the nodes' certificates
      * @throws TestClusterException if a broker does not load the certificate
@@ -134,9 +132,9 @@ public interface TestCluster extends AutoCloseable {
     TestNode node(int nodeId);
 
     /**
-     * Adds a node and waits until it is ready: a broker is registered and unfenced, and a controller is fetching the
-     * metadata log. In a dynamic quorum, a new controller is an observer until you call {@code Admin.addRaftVoter}. In
-     * a ZooKeeper cluster, a controller is added for a migration to KRaft; see {@link #placeNode}.
+     * Adds a node and waits until it is ready: a broker is registered and unfenced, and a controller is fetching the metadata log. In a
+     * dynamic quorum, a new controller is an observer until you call {@code Admin.addRaftVoter}. In a ZooKeeper cluster, you can add a
+     * controller to prepare for a migration to KRaft; see {@link #placeNode}.
      *
      * @param spec the node
      * @return the running node
@@ -151,8 +149,8 @@ public interface TestCluster extends AutoCloseable {
      *
      * <p>Use this method to add several controllers to a ZooKeeper cluster, because the controllers must know each other's addresses before
      * the first one starts. The controllers migrate the metadata (KIP-866) once all brokers are {@linkplain #configure configured} for the
-     * migration. The call that starts the last of these brokers blocks until the metadata has been migrated. When no node is configured
-     * with ZooKeeper, the cluster is a KRaft cluster and can run Kafka 4.
+     * migration. The call that starts the last of these brokers blocks until the metadata has been migrated. After you have removed the
+     * ZooKeeper settings from every node, the cluster is a KRaft cluster and can run Kafka 4.
      *
      * @param spec the node
      * @return the stopped node
@@ -199,8 +197,8 @@ public interface TestCluster extends AutoCloseable {
     void resume(int... nodeIds);
 
     /**
-     * Starts stopped nodes in parallel, with their previous ports and data, and waits until they are ready as {@link
-     * #addNode} does. Ignores nodes that are running.
+     * Starts stopped nodes in parallel, with their previous ports and data, and waits until they are ready, as defined in {@link #addNode}.
+     * Ignores nodes that are running.
      *
      * @param nodeIds the nodes to start
      * @throws TestClusterException if a node does not start

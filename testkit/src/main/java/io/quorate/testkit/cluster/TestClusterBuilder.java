@@ -89,7 +89,7 @@ public final class TestClusterBuilder {
     /**
      * Sets the number of combined nodes, or of ZooKeeper brokers. Their ids start at 1. Default: 3.
      *
-     * @param count at least 1
+     * @param count the number of nodes; must be at least 1
      * @return this builder
      */
     public TestClusterBuilder nodes(int count) {
@@ -112,7 +112,7 @@ public final class TestClusterBuilder {
     /**
      * Sets the number of brokers for {@link Layout#SEPARATE}. Default: 3.
      *
-     * @param count at least 1
+     * @param count the number of brokers; must be at least 1
      * @return this builder
      */
     public TestClusterBuilder brokers(int count) {
@@ -123,7 +123,7 @@ public final class TestClusterBuilder {
     /**
      * Sets the number of controllers for {@link Layout#SEPARATE}. Default: 3.
      *
-     * @param count at least 1
+     * @param count the number of controllers; must be at least 1
      * @return this builder
      */
     public TestClusterBuilder controllers(int count) {
@@ -166,7 +166,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets a broker property on every node. It overrides the testkit's defaults and Kafka's.
+     * Sets a broker property on every node. It overrides the defaults of both the testkit and Kafka.
      *
      * @param key the name of a Kafka property
      * @param value its value
@@ -191,7 +191,7 @@ public final class TestClusterBuilder {
     /**
      * Adds JVM arguments for every node, such as {@code -Xmx512m}. The default heap is 256 MiB.
      *
-     * @param arguments arguments of {@code java}; they override the testkit's
+     * @param arguments arguments of {@code java}; they override the arguments that the testkit sets
      * @return this builder
      */
     public TestClusterBuilder jvmArguments(String... arguments) {
@@ -214,7 +214,7 @@ public final class TestClusterBuilder {
     /**
      * Sets the number of log directories per node. Default: 1.
      *
-     * @param count at least 1
+     * @param count the number of log directories; must be at least 1
      * @return this builder
      */
     public TestClusterBuilder logDirs(int count) {
@@ -223,9 +223,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Puts a proxy in this JVM in front of every listener, so that links can be cut, delayed and reset. It adds some
-     * microseconds to each request, and requires Linux or a loopback alias per node. By default, nodes and clients
-     * connect directly.
+     * Puts a proxy in this JVM in front of every listener, so that links can be cut, delayed and reset. The proxy adds a few microseconds
+     * to each request, and requires Linux or a loopback alias per node. By default, nodes and clients connect directly.
      *
      * @return this builder
      */
@@ -257,8 +256,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets the JDK that runs the nodes. Kafka 2.1 to 4.3 starts on Java 17 and 25, but releases before 3.9.1 do not
-     * support SASL on Java 24 and later. Default: the JDK of this process.
+     * Sets the JDK that runs the nodes. Kafka releases 2.1 to 4.3 start on Java 17 and 25, but releases before 3.9.1 do not support SASL on
+     * Java 24 and later. Default: the JDK of this process.
      *
      * @param home the directory of a JDK or JRE, Java 17 or later
      * @return this builder
@@ -291,8 +290,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets the image for {@link BackEnd#CONTAINERS}. It must start like the official image. Default: the system
-     * property {@code quorate.testkit.image}, or else {@code apache/kafka}.
+     * Sets the image for {@link BackEnd#CONTAINERS}. The image must configure and launch Kafka in the same way as the official image.
+     * Default: the system property {@code quorate.testkit.image}, or else {@code apache/kafka}.
      *
      * @param newImage the image name; if it has no tag, the Kafka version is used as the tag
      * @return this builder
@@ -305,8 +304,8 @@ public final class TestClusterBuilder {
     /**
      * Reuses an identically configured cluster that an earlier test left running, in this JVM, another module or a previous run. Each test
      * starts with no topics, groups, transactions, ACLs, quotas, users or dynamic configs. As an exception, brokers before 4.1 keep their
-     * group configs and client metrics configs. The cluster serves one test at a time. A concurrent test, or one with another release or
-     * setting, gets another cluster.
+     * group configs and client metrics configs. The cluster serves one test at a time. A concurrent test, or a test that needs a different
+     * release or different settings, gets a separate cluster.
      *
      * <p>{@link TestCluster#close()} undoes any injected faults that are still active, and leaves the nodes running. The nodes exit ten
      * minutes after the last use, or within seconds if the JVM that is using them is killed. However, {@code close()} stops the cluster if
@@ -323,8 +322,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Starts the nodes and waits until all are ready. The first start of a release on a machine also creates a class
-     * data archive, which takes a few seconds longer.
+     * Starts the nodes and waits until all are ready. The first start of a release on a machine also creates a class data archive, and
+     * therefore takes a few seconds longer.
      *
      * @return the running cluster
      * @throws IllegalArgumentException if the configuration is invalid; the message lists the reasons

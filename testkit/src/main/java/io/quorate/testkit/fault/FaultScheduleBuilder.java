@@ -40,7 +40,7 @@ public final class FaultScheduleBuilder {
      * Sets how many nodes may be affected at once. A node counts as affected until the cluster has recovered from its fault. The default is
      * 1, which a three-node cluster survives without losing acknowledged records.
      *
-     * @param nodes at least 1
+     * @param nodes the maximum number of affected nodes; must be at least 1
      * @return this builder
      */
     public FaultScheduleBuilder disturbedAtMost(int nodes) {
@@ -52,7 +52,7 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Sets how long the schedule is. If not set, one minute.
+     * Sets the total duration of the schedule. The default is one minute.
      *
      * @param newLength the time by which the last fault is scheduled to be undone
      * @return this builder
@@ -63,7 +63,7 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Sets how long a fault lasts. If not set, from 1 to 5 seconds.
+     * Sets how long a fault lasts. By default, a fault lasts from 1 to 5 seconds.
      *
      * @param newShortest the minimum duration
      * @param newLongest the maximum duration
@@ -80,7 +80,7 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Sets the pause between two faults on a node. If not set, 2 seconds.
+     * Sets the pause between two faults on a node. The default is 2 seconds.
      *
      * @param newPause the minimum pause
      * @return this builder
@@ -98,7 +98,7 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Generates the steps for the nodes of a cluster.
+     * Generates the schedule for the nodes of a cluster.
      *
      * @param cluster the cluster whose nodes may be targeted
      * @return the schedule
@@ -108,7 +108,7 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Generates the steps.
+     * Generates the schedule for the given nodes.
      *
      * @param nodeIds the nodes that may be targeted; at least one
      * @return the schedule

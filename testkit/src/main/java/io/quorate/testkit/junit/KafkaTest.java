@@ -28,21 +28,23 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <p><b>Scope.</b> On a class, all tests of the class and of its nested classes share the cluster; injected topics and groups have unique
- * names in each test. On a method, the test gets its own cluster, even if the class has the same settings. The nearest annotation applies.
- * You can use {@code @KafkaTest} as a meta-annotation to define shared defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface
- * TeamKafkaTest {}}. This annotation does not make a method a test, so the method also needs {@code @Test}, {@code @ParameterizedTest} or
- * {@link KafkaVersions}.
+ * names in each test. On a method, the test gets its own cluster, even if the class has the same settings. If a test is covered by several
+ * of these annotations, the innermost one applies. You can use {@code @KafkaTest} as a meta-annotation to define shared defaults: {@code
+ * @KafkaTest(nodes = 3, version = "3.9.2") @interface TeamKafkaTest {}}. This annotation does not make a method a test, so the method also
+ * needs {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions}.
  *
- * <p><b>Lifecycle.</b> The cluster starts when the first test needs it, and stops after the last test of the class, or after the
- * annotated method. If a test fails, the logs and data of the nodes are kept, and the failure names their directory. Test
- * classes can run in parallel, each with its own cluster.
+ * <p><b>Lifecycle.</b> The cluster starts when the first test needs it, and stops after the last test of the class, or after the annotated
+ * method. If a test fails, the logs and data of the nodes are kept, and the test failure reports their directory. Test classes can run in
+ * parallel, each with its own cluster.
  *
  * <p><b>Spring.</b> Put the annotation on the class, for example next to {@code @SpringBootTest}. A Spring test cannot use it on a method.
  * The annotation overrides the broker addresses and security settings under {@code spring.kafka} and {@code spring.cloud.stream}, so the
  * application and the injected objects use the same cluster. The annotation cannot override system properties or environment variables for
  * a Spring Cloud Stream binder. If such a property or variable conflicts with the test cluster's connection settings, the application is
- * not started. Test classes that share a cached application context also share one cluster, which stops after the context is closed. The
- * brokers auto-create topics that are not listed in {@link #topics()}.
+ * not started.
+ *
+ * <p>Spring test classes that share a cached application context also share one cluster, which stops after the context is closed. In a
+ * Spring test, the brokers auto-create topics that are not listed in {@link #topics()}.
  *
  * <p><b>Injection.</b> Tests, lifecycle methods and constructors can have these parameters:
  *
@@ -85,7 +87,7 @@ public @interface KafkaTest {
     /** {@return the encryption and authentication; by default plaintext} Injected clients connect as the super user. */
     SecurityKind security() default SecurityKind.NONE;
 
-    /** {@return whether every listener is behind a proxy, so that faults can cut and slow the network} */
+    /** {@return whether every listener is behind a proxy, so that faults can cut or slow down network links} */
     boolean links() default false;
 
     /** {@return the configs of every node, each as {@code key=value}} They override the testkit's and Kafka's defaults. */
@@ -102,10 +104,10 @@ public @interface KafkaTest {
     boolean applicationDefaults() default false;
 
     /**
-     * Returns the topics to create before the first test, and before a Spring application starts. By then, every broker has the partition
-     * leaders in its metadata. Each topic has {@link #partitions()} partitions and one replica per broker, up to 3. Tests that share the
-     * cluster share these topics and their records. Use {@link KafkaTopic} to give a test its own topic. In a Spring test, a name can
-     * contain placeholders such as <code>${shop.topic}</code>.
+     * Returns the topics to create before the first test, and before a Spring application starts. When the test or application starts,
+     * every broker has the partition leaders in its metadata. Each topic has {@link #partitions()} partitions and one replica per broker,
+     * up to 3. Tests that share the cluster share these topics and their records. Use {@link KafkaTopic} to give a test its own topic. In a
+     * Spring test, a name can contain placeholders such as <code>${shop.topic}</code>.
      *
      * @return the topic names; an invalid name fails the test before the cluster starts
      */

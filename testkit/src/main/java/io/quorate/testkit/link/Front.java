@@ -6,9 +6,9 @@ import java.net.InetSocketAddress;
 /**
  * Internal, public only for another package of Quorate: a proxy port in front of a listener of a node.
  *
- * @param port the port that others connect to
- * @param nodeId the node behind it, or {@link Link#ZOOKEEPER}
- * @param forNodes the traffic that other nodes send to this listener: {@code BROKER} or {@code CONTROLLER}
+ * @param port the port that clients and other nodes connect to
+ * @param nodeId the node behind the proxy, or {@link Link#ZOOKEEPER}
+ * @param forNodes the kind of traffic that other nodes send to this listener: {@code BROKER} or {@code CONTROLLER}
  * @param destination where the node listens
  */
 public record Front(int port, int nodeId, Traffic forNodes, InetSocketAddress destination) {}

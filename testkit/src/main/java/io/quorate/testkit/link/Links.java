@@ -26,7 +26,7 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * Starts the proxy, initially without any ports.
+     * Starts the thread that serves the proxies. Initially, no proxy port is open.
      *
      * @return the instance, which the caller must close
      */

@@ -24,7 +24,7 @@ public final class NodeAddress {
     /**
      * Returns the address of a node.
      *
-     * @param nodeId its id, below 65536
+     * @param nodeId the node id; must be below 65536
      * @return an address of the loopback interface
      * @throws IllegalArgumentException if the id is too large
      */
@@ -35,11 +35,7 @@ public final class NodeAddress {
         return NET + (nodeId >> 8) + "." + (nodeId & 0xff);
     }
 
-    /**
-     * Returns whether this machine supports a separate loopback address for each node.
-     *
-     * @return whether a socket could be bound to such an address
-     */
+    /** {@return whether this machine supports a separate loopback address for each node} The check binds a socket to such an address. */
     public static boolean isUsable() {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getByName(of(1)), 0));

@@ -12,8 +12,9 @@ import java.util.List;
  * @param foreign how many of the records read are valid records of another workload
  * @param unverified the number of acknowledged records that were not found in the output but are not known to be lost. The application may
  *     not have copied them yet, or the output topic may not have been read to its end
- * @param faults the anomaly counts. An acknowledged record is lost if it is missing from the output although the application committed its
- *     offset. A record is reordered if it follows a later one with the same producer, input partition and output partition
+ * @param faults the anomaly counts. An acknowledged record is lost if it is missing from the output although the application committed the
+ *     record's offset in the input topic. A record is reordered if it follows a later one with the same producer, input partition and
+ *     output partition
  * @param anomalies the first anomalies of each kind
  * @param incompleteBecause the reasons why verification was incomplete, or an empty list. If verification was incomplete, a count of zero
  *     does not prove that there was no anomaly

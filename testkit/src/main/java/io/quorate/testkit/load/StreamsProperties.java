@@ -27,7 +27,7 @@ public final class StreamsProperties {
      * Returns properties for exactly-once processing, with replicated internal topics.
      *
      * @param clientConfig the client connection configs: {@code bootstrap.servers} and any security settings
-     * @param applicationId the {@code application.id}, which is also its group id
+     * @param applicationId the {@code application.id}, which is also the application's group id
      * @param brokers the number of brokers. Internal topics get that many replicas, up to 3. With two or more replicas, these topics remain
      *     writable if one replica is lost
      * @param stateDirectory the state directory, which must be unique to each instance

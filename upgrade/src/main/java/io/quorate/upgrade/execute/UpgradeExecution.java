@@ -46,8 +46,8 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Requests a pause. The run completes the restarts in progress, then stops no further node until {@link #resume()}. Returns
-     * immediately.
+     * Requests a pause. The run completes the restarts in progress, and does not stop another node until you call {@link #resume()}.
+     * Returns immediately.
      */
     public void pause() {
         control.pause();
@@ -62,8 +62,8 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Lets the run continue if it is waiting for approval after restarting the first node of a role. Returns immediately. If the run is not
-     * waiting yet, the approval applies to its next wait.
+     * Lets the run continue if it is waiting for approval after restarting the first node with a given role, such as the first broker.
+     * Returns immediately. If the run is not waiting yet, the approval applies to its next wait.
      */
     public void approve() {
         control.approve();

@@ -88,7 +88,7 @@ public final class UpgradeStatus {
         return finished;
     }
 
-    /** {@return the nodes whose restart was begun and not completed; they may be down} */
+    /** {@return the nodes whose restart has started but has not completed; they may be down} */
     public List<Integer> interruptedNodes() {
         return interrupted;
     }

@@ -146,7 +146,7 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints the feature version of Java, for example 17. If not set, the version is unavailable.
+     * Sets the command that prints the node's major Java version, for example 17. If not set, the version is unavailable.
      *
      * @param arguments program and arguments
      * @return this builder
@@ -166,7 +166,7 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints the tail of the server log, including exceptions. If not set, the run cannot report why a node failed to
+     * Sets the command that prints the tail of the server log, including exceptions. If not set, Quorate cannot report why a node failed to
      * restart.
      *
      * @param arguments program and arguments

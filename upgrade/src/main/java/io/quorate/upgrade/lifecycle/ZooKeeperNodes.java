@@ -7,9 +7,9 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads and changes the znodes that a migration to KRaft and its rollback need. These are the three znodes listed in {@link Place} and the
- * state znode of each partition. Use {@link CommandZooKeeper}, or implement this interface with your own ZooKeeper client. An
- * implementation should also override the default methods.
+ * Reads and changes the znodes that are needed to migrate to KRaft or to roll a migration back. These are the three znodes listed in
+ * {@link Place} and the state znode of each partition. Use {@link CommandZooKeeper}, or implement this interface with your own ZooKeeper
+ * client. An implementation should also override the default methods.
  */
 public interface ZooKeeperNodes {
     /** A znode below the {@code chroot} of the cluster. */
@@ -20,8 +20,8 @@ public interface ZooKeeperNodes {
          */
         CONTROLLER("/controller"),
         /**
-         * The controller epoch. A ZooKeeper controller elects no leader for a partition whose state has a higher controller epoch
-         * (KAFKA-20488).
+         * The controller epoch. A ZooKeeper controller does not elect a leader for a partition whose state znode has a higher controller
+         * epoch than this znode (KAFKA-20488).
          */
         CONTROLLER_EPOCH("/controller_epoch"),
         /**
@@ -108,7 +108,7 @@ public interface ZooKeeperNodes {
      * nothing.
      *
      * @param states the new data and the expected version of each znode
-     * @return the partitions that were written; a partition is left out if its znode has another version or does not exist
+     * @return the partitions that were written; a partition is left out if its znode has a different version or does not exist
      * @throws ZooKeeperException on any other failure; some znodes may have been written
      */
     default Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {

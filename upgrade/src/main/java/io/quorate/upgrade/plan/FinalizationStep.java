@@ -4,10 +4,10 @@ package io.quorate.upgrade.plan;
 /**
  * One feature level that is raised once every node runs the new release.
  *
- * @param feature its name, for example {@code metadata.version}
+ * @param feature the feature name, for example {@code metadata.version}
  * @param fromLevel the current finalized level, or 0 if the feature was never finalized
  * @param toLevel the level to finalize
- * @param reversibility whether it can be lowered again
+ * @param reversibility whether the level can be lowered again
  * @param note a sentence on the level's purpose, requirements and effects
  */
 public record FinalizationStep(String feature, int fromLevel, int toLevel, Reversibility reversibility, String note) {
@@ -25,7 +25,7 @@ public record FinalizationStep(String feature, int fromLevel, int toLevel, Rever
     /**
      * Checks the levels.
      *
-     * @throws IllegalArgumentException if the level does not rise
+     * @throws IllegalArgumentException if {@code toLevel} is not greater than {@code fromLevel}
      */
     public FinalizationStep {
         if (fromLevel < 0 || toLevel <= fromLevel) {

@@ -7,7 +7,7 @@ public sealed interface RollbackStep {
     String describe();
 
     /**
-     * Lowers a feature level, as a safe downgrade that the controllers check.
+     * Lowers a feature level. The step requests a safe downgrade, which the controllers check.
      *
      * @param feature the feature name
      * @param fromLevel the finalized level
@@ -36,7 +36,7 @@ public sealed interface RollbackStep {
     /**
      * Restores the previous binaries, node by node.
      *
-     * @param roll the pass over the nodes
+     * @param roll the rolling restart that restores the binaries
      */
     record RollBack(Roll roll) implements RollbackStep {
         @Override

@@ -18,9 +18,9 @@ import java.util.TreeSet;
  * @param cluster the cluster state that the brokers report
  * @param signs the migration state that each node reports
  * @param settings the static settings of the brokers, by node id
- * @param obstacle a problem that prevents Quorate from starting, finalizing and rolling back the migration, if there is such a problem. For
- *     example, the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} does not support migrations, or ZooKeeper or the controller quorum
- *     belongs to another cluster
+ * @param obstacle the problem, if any, that prevents Quorate from starting, finalizing or rolling back the migration. For example, the
+ *     {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} does not support migrations, or ZooKeeper or the controller quorum belongs to
+ *     another cluster
  * @param note the data of the {@code /migration} znode, if it exists
  */
 public record MigrationSurvey(
@@ -34,11 +34,7 @@ public record MigrationSurvey(
         settings = Map.copyOf(settings);
     }
 
-    /**
-     * Returns the cluster's brokers, including offline brokers that are assigned a replica.
-     *
-     * @return node ids in ascending order
-     */
+    /** {@return the ids of the cluster's brokers in ascending order, including offline brokers that are assigned a replica} */
     public Set<Integer> brokerIds() {
         return brokerIds(cluster.state());
     }

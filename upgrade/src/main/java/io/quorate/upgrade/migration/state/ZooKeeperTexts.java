@@ -17,7 +17,7 @@ public final class ZooKeeperTexts {
      * Returns the active controller.
      *
      * @param controller the text of {@code /controller}, or an empty string if the znode does not exist
-     * @return the id of a broker or of a controller
+     * @return the node id of the ZooKeeper broker or KRaft controller that is the active controller; empty if the text names none
      */
     public static OptionalInt controller(String controller) {
         Matcher found = CONTROLLER.matcher(controller);
@@ -29,7 +29,7 @@ public final class ZooKeeperTexts {
      * including changes that do not affect ZooKeeper (see {@code KRaftMigrationDriver} in Kafka 3.9.2).
      *
      * @param migration the text of {@code /migration}, or an empty string if the znode does not exist
-     * @return the offset; empty before the metadata was copied
+     * @return the offset; empty if the metadata has not been copied to KRaft yet
      */
     public static OptionalLong copiedUpTo(String migration) {
         Matcher found = OFFSET.matcher(migration);
