@@ -16,10 +16,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: whether changing {@code min.insync.replicas} now would clear eligible leader
- * replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR whenever that config is written. A partition that is waiting for
- * an eligible replica to return then stays offline until an unclean election, which loses records. Quorate checks for this risk before
- * every such write.
+ * Internal, public only for another package of Quorate. Describes whether changing {@code min.insync.replicas} now would clear eligible
+ * leader replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR whenever that config is written. A partition that is
+ * waiting for an eligible replica to return then stays offline until an unclean election, which loses records. Quorate checks for this risk
+ * before every such write.
  *
  * <p>The rules come from {@code ConfigurationControlManager.createClearElrRecordsAsNeeded} in Kafka 4.3.1. Writing the config on a topic
  * clears the ELR of that topic, unless the same value is already set on the topic. Writing it on a broker or as the cluster-wide default
@@ -31,7 +31,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param gaps the state that could not be read; unobserved partitions may have an ELR
  */
 public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
-    /** The feature that switches ELR on, from level 1. */
+    /** The feature that enables ELR at level 1 or higher. */
     public static final String FEATURE = "eligible.leader.replicas.version";
 
     /** The config that clears the ELR when it is written. */
@@ -48,8 +48,8 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     /**
      * Computes the impact of setting or removing {@code min.insync.replicas} on topics.
      *
-     * @param state the observed cluster state; sections needed: topics, features
-     * @param topics their names; a topic that was not observed is reported as a {@link Gap}
+     * @param state the observed cluster state, which must include the topics and the features
+     * @param topics the topic names; a topic that was not observed is reported as a {@link Gap}
      * @return the impact
      */
     public static ElrImpact ofTopics(ClusterState state, Set<String> topics) {
@@ -71,7 +71,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
      * Computes the impact of setting or removing {@code min.insync.replicas} on a broker or as the cluster-wide default, or of lowering
      * {@link #FEATURE}.
      *
-     * @param state the observed cluster state, with all its topics; sections needed: topics, features
+     * @param state the observed cluster state, which must include all topics and the features
      * @return the impact
      */
     public static ElrImpact ofBrokers(ClusterState state) {

@@ -10,13 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/** A reason why nodes may not be stopped now. */
+/** A reason why it is not safe to stop the requested nodes now. */
 public sealed interface UnsafeReason extends Finding {
     /**
      * The human-readable parts of a reason.
      *
      * @param subject a partition such as {@code orders-7}, a node such as {@code node 3}, or the state that could not be read
-     * @param saw the consequence or the missing information, with the observed values. The subject followed by this text forms a sentence
+     * @param saw what the stop would cause or what information is missing, with the observed values. The subject followed by this text
+     *     forms a sentence
      * @param remedy the remedy, as a sentence
      */
     record Explanation(String subject, String saw, String remedy) {}
@@ -36,7 +37,7 @@ public sealed interface UnsafeReason extends Finding {
         return describe();
     }
 
-    /** {@return a sentence that states the consequence or the missing information, with the observed values} */
+    /** {@return a sentence that states what the stop would cause or what information is missing, with the observed values} */
     default String describe() {
         return explain().subject() + " " + explain().saw();
     }
@@ -64,7 +65,7 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * A partition would refuse {@code acks=all}, or does already.
+     * A partition would reject writes with {@code acks=all}, or already rejects them.
      *
      * @param partition the partition
      * @param isr its current ISR
@@ -163,7 +164,7 @@ public sealed interface UnsafeReason extends Finding {
      * member.
      *
      * @param nodeId the other node
-     * @param behind how long it has not been caught up
+     * @param behind the time since the node was last caught up
      */
     record SilentNode(int nodeId, Duration behind) implements UnsafeReason {
         @Override

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
- * ACLs, quotas and the names of SCRAM users.
+ * The part of a backup that contains the ACLs, the quotas and the names of SCRAM users.
  *
  * @param acls the ACLs; unavailable ({@link Gap.Kind#UNSUPPORTED}) if the cluster has no authorizer
  * @param quotas the client quotas
@@ -29,7 +29,7 @@ public record AccessBackup(
             .thenComparing(acl -> acl.entry().operation().name())
             .thenComparing(acl -> acl.entry().permissionType().name());
 
-    /** Copies the sections, sorted. */
+    /** Makes sorted copies of the ACLs, quotas and SCRAM users. */
     public AccessBackup {
         acls = Sections.map(acls, all -> all.stream().distinct().sorted(ORDER).toList());
         quotas = Sections.map(
@@ -37,7 +37,7 @@ public record AccessBackup(
         scramUsers = Sections.map(scramUsers, all -> Sections.values(all, Sections::sorted));
     }
 
-    /** {@return an instance whose sections are all marked as not requested} */
+    /** {@return an instance whose ACLs, quotas and SCRAM users are all marked as not requested} */
     public static AccessBackup notAsked() {
         return new AccessBackup(
                 Observed.unavailable(Sections.notAsked("acls")),

@@ -4,7 +4,7 @@ package io.quorate.client;
 /**
  * One client setting and its rationale.
  *
- * @param key Kafka's key
+ * @param key the name of the Kafka client config
  * @param value its value; a secret is a {@code Password}, which masks its value
  * @param reason the rationale
  * @param source where the value comes from: a KIP, a vendor's guide, a measurement by the Quorate project, or the caller

@@ -9,11 +9,11 @@ import java.util.List;
  * <p>For a producer with {@code acks=all}, the audit reports how long a partition may be unavailable before a send fails. This duration is
  * a lower bound, and is the smallest of the following limits.
  *
- * <p>The first limit is {@code delivery.timeout.ms} minus a margin. The margin is {@code linger.ms} plus the larger of
+ * <p>One limit is {@code delivery.timeout.ms} minus a margin. The margin is {@code linger.ms} plus the larger of
  * {@code retry.backoff.max.ms} and {@code reconnect.backoff.max.ms}. A transactional producer is also limited by
  * {@code transaction.timeout.ms} and by {@code max.block.ms}, each minus the same margin.
  *
- * <p>The last limit is the time that the producer takes to use up its {@code retries}, which is the sum of the retry backoffs. The audit
+ * <p>Another limit is the time that the producer takes to use up its {@code retries}, which is the sum of the retry backoffs. The audit
  * assumes that Kafka's random jitter makes each backoff as short as possible. The sum omits the longest backoff, because the producer
  * retries immediately when the partition has a new leader.
  *

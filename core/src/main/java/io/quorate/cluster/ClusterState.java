@@ -89,9 +89,8 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the registered brokers, including fenced ones, by node id.
-     *
-     * @return the section; it is partial if the cluster cannot list fenced brokers (before Kafka 4.0)
+     * {@return the registered brokers, including fenced ones, sorted by node id} The section is partial if the cluster cannot list fenced
+     * brokers, which is the case before Kafka 4.0.
      */
     public Observed<List<Broker>> brokers() {
         return brokers;
@@ -135,7 +134,7 @@ public final class ClusterState {
         return topicConfigs;
     }
 
-    /** {@return the effective configs of online brokers that are relevant to safety, by node id} */
+    /** {@return the effective values of the safety-related configs of each online broker, by node id} */
     public Observed<Map<Integer, ConfigSet>> brokerConfigs() {
         return brokerConfigs;
     }

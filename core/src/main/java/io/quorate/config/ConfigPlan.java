@@ -49,8 +49,8 @@ public final class ConfigPlan implements Plan {
     }
 
     /**
-     * The effective value of one config, before and after. A topic has several effects for one config if its brokers' defaults differ.
-     * Immutable.
+     * The effect of a plan on one config: the effective value before and after the change. A topic has several effects for one config if
+     * its brokers' defaults differ. Immutable.
      */
     public static final class Effect {
         private final String subject;

@@ -48,7 +48,7 @@ public final class ElectionPlan implements Plan {
      * The replica that would lead an offline partition.
      *
      * @param partition the partition
-     * @param leader the id of the broker
+     * @param leader the id of the broker that would become the leader
      * @param sizes the bytes in the log of each online replica whose size is known, by broker id; retention and compaction change these
      *     sizes, so the largest log need not have the newest records
      * @param startFirst the brokers that would lead without an unclean election if they were started. These are the ISR and the eligible

@@ -15,7 +15,7 @@ public enum GroupPhase {
     STABLE("Stable"),
     /** The group no longer exists. */
     DEAD("Dead"),
-    /** The group has no members, but may have commits. */
+    /** The group has no members, but may have committed offsets. */
     EMPTY("Empty"),
     /** The coordinator is computing the target assignment (KIP-848). */
     ASSIGNING("Assigning"),

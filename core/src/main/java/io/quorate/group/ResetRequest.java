@@ -194,7 +194,7 @@ public final class ResetRequest {
         }
 
         /**
-         * Selects these partitions. If not set, or if the set is empty, the rules of {@link #topics} apply.
+         * Selects these partitions. See {@link #topics} for the default selection and for the meaning of an empty set.
          *
          * @param some the partitions
          * @return this builder
@@ -210,7 +210,7 @@ public final class ResetRequest {
          * range if it is in the future. A time is also out of range if it is later than the last record of every partition and the reset
          * would skip unread records. The default is {@link OutOfRange#REFUSE}.
          *
-         * @param what refuse or clamp
+         * @param what whether to refuse the plan or to clamp the target
          * @return this builder
          */
         public Builder outOfRange(OutOfRange what) {

@@ -21,8 +21,9 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>The check requires every section of the cluster state, such as brokers, topics and configs. A missing or partial section is reported
- * as a finding, and the cluster is then not reported as healthy. Time and memory grow with the partition count; no object is allocated for
- * a healthy partition.
+ * as a finding, and the cluster is then not reported as healthy.
+ *
+ * <p>The running time and memory use of the check grow with the partition count; no object is allocated for a healthy partition.
  *
  * <p>Thread-safe.
  */
@@ -92,9 +93,9 @@ public final class HealthCheck {
     }
 
     /**
-     * Adds findings on transactions and tiered storage, which a {@link ClusterState} does not cover. If either was requested but could not
-     * be read, the status is {@link HealthStatus#DEGRADED} or worse. The status is not affected if the cluster does not support the read,
-     * or if the read was denied and the policy ignores that section.
+     * Adds findings on transactions and tiered storage, which a {@link ClusterState} does not cover. If either kind of data was requested
+     * but could not be read, the status is {@link HealthStatus#DEGRADED} or worse. The status is not affected if the cluster does not
+     * support the read, or if the read was denied and the policy ignores that section.
      *
      * @param verdict a result of {@code check}
      * @param transactions the long-running transactions

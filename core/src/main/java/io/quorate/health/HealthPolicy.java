@@ -170,7 +170,7 @@ public final class HealthPolicy {
          * Sets how many brokers may be missing before the finding about missing brokers becomes critical. The default is 1, which a
          * replication factor of 3 with {@code min.insync.replicas=2} tolerates without affecting producers.
          *
-         * @param brokers 0 or more
+         * @param brokers the number of brokers; must not be negative
          * @return this builder
          * @throws IllegalArgumentException if it is negative
          */
@@ -180,11 +180,11 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many voters may be down without a critical finding. The finding is critical if more voters are down and the metadata
-         * quorum cannot tolerate another failure. With the default of 0, a cluster of three combined nodes is critical during every
-         * restart; set 1 to avoid those alerts.
+         * Sets how many voters may be down without a critical finding. The finding is critical if more than this number of voters are down
+         * and the metadata quorum cannot tolerate another failure. With the default of 0, a cluster of three combined nodes is critical
+         * during every restart. Set the value to 1 to avoid those alerts.
          *
-         * @param voters 0 or more
+         * @param voters the number of voters; must not be negative
          * @return this builder
          * @throws IllegalArgumentException if it is negative
          */
@@ -198,9 +198,9 @@ public final class HealthPolicy {
          * {@code controller.quorum.fetch.timeout.ms} (2 s), because the timestamps that the quorum reports are already slightly old when
          * they are read.
          *
-         * @param behind more than zero
+         * @param behind the tolerated lag; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder quorumTolerance(Duration behind) {
             this.quorumTolerance = Durations.positive("quorumTolerance", behind);
@@ -210,9 +210,9 @@ public final class HealthPolicy {
         /**
          * Sets how long a broker without replicas must be fenced before its registration is reported as stale. The default is 24 h.
          *
-         * @param fenced more than zero
+         * @param fenced the duration; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder staleRegistrationAfter(Duration fenced) {
             this.staleRegistrationAfter = Durations.positive("staleRegistrationAfter", fenced);
@@ -220,7 +220,7 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets the thresholds for free space in a log dir, as fractions of its volume. The defaults are 0.15 and 0.05.
+         * Sets the thresholds for free space in a log dir, as fractions of the size of its disk volume. The defaults are 0.15 and 0.05.
          *
          * @param warning the threshold for a warning, 0 to 1
          * @param critical the threshold for a critical finding, 0 to {@code warning}
@@ -242,7 +242,7 @@ public final class HealthPolicy {
          * sync but is not the current leader. The default is 0.10, which matches the default of
          * {@code leader.imbalance.per.broker.percentage}.
          *
-         * @param ratio 0 to 1
+         * @param ratio the fraction, from 0 to 1
          * @return this builder
          * @throws IllegalArgumentException if it is out of range
          */
@@ -292,8 +292,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Limits the health check to the topics that the principal may describe. Hidden topics are then an INFO finding. By default, hidden
-         * topics make the status {@link HealthStatus#UNKNOWN}.
+         * Limits the health check to the topics that the principal may describe. Hidden topics then produce an INFO finding. By default,
+         * hidden topics make the status {@link HealthStatus#UNKNOWN}.
          *
          * @return this builder
          */

@@ -18,7 +18,7 @@ public sealed interface SettingFinding extends HealthFinding
     /**
      * Replication throttles are set and nothing is being reassigned.
      *
-     * @param rates where a rate is set, for example {@code broker 1: follower.replication.throttled.rate=1000}
+     * @param rates each throttle rate and where it is set, for example {@code broker 1: follower.replication.throttled.rate=1000}
      * @param topics the topics whose replicas are throttled
      */
     record ThrottlesLeftBehind(List<String> rates, List<String> topics) implements SettingFinding {

@@ -7,8 +7,8 @@ import io.quorate.internal.text.Text;
  * A broker to start so that partitions get a leader again.
  *
  * @param nodeId the broker id
- * @param partitions the number of partitions that get a leader when this broker starts. Partitions that an earlier broker in
- *     {@link PartitionFinding.Offline#startFirst()} recovers are not counted
+ * @param partitions the number of partitions that get a leader when this broker starts. A partition is not counted if it is already
+ *     recovered by a broker that comes earlier in {@link PartitionFinding.Offline#startFirst()}
  * @param recovery whether the recovery loses records
  * @param online {@code true} if the broker is already running but does not lead the partitions, which suggests a problem with its disk
  *     rather than its process

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A client with {@code bootstrap.controllers} reads the quorum and the features even while all brokers are down. With such a client,
- * each section that only brokers serve has a gap of kind {@code UNSUPPORTED}.
+ * each section that only brokers serve has a gap of kind {@code UNSUPPORTED}. With any client, a section that the cluster's Kafka release
+ * does not support has the same kind of gap.
  *
- * <p>A section that an older Kafka release does not support has an {@code UNSUPPORTED} gap.
- * Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>This class is thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class ClusterObserver {
     private final AdminCalls calls;
@@ -78,8 +78,8 @@ public final class ClusterObserver {
     }
 
     /**
-     * Reads the cluster once. Blocks for a few call timeouts at most, however many brokers do not respond, and no longer than
-     * {@link Builder#timeout}.
+     * Reads the cluster once. This method blocks for at most a few times the {@linkplain Builder#callTimeout call timeout}, regardless of
+     * how many brokers do not respond. It never blocks for longer than {@link Builder#timeout}.
      *
      * @return the observed state
      * @throws ClusterObservationException if no broker responds
@@ -113,9 +113,9 @@ public final class ClusterObserver {
          * Sets the timeout of each call. The default is 10 s: longer than a leader election, but shorter than the 60 s that
          * {@code Admin} would wait for a broker that has just failed.
          *
-         * @param timeout more than zero
+         * @param timeout the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
@@ -128,7 +128,7 @@ public final class ClusterObserver {
          * broker list is not read in time, {@code observe()} throws {@link ClusterObservationException}. If not set, only
          * {@link #callTimeout} applies.
          *
-         * @param limit zero or more; with zero no request is sent
+         * @param limit the timeout; must not be negative. If it is zero, no request is sent
          * @return this builder
          * @throws IllegalArgumentException if it is negative
          */
@@ -167,7 +167,7 @@ public final class ClusterObserver {
         /**
          * Sets the topics to read. By default, all are read, including internal ones.
          *
-         * @param wanted tests a topic name
+         * @param wanted a filter on topic names
          * @return this builder
          */
         public Builder topics(Predicate<String> wanted) {
@@ -189,8 +189,8 @@ public final class ClusterObserver {
         }
 
         /**
-         * Reads only the topics of {@link #topicsByName}. This avoids listing all topics, which is expensive on a large cluster. By
-         * default, topics are listed.
+         * Reads only the topics that are passed to {@link #topicsByName}. This avoids listing all topics, which is expensive on a large
+         * cluster. By default, topics are listed.
          *
          * @return this builder
          */
@@ -204,7 +204,7 @@ public final class ClusterObserver {
          * topics. The configs of other topics are absent from the state, and their absence is not reported as a failed read. If no topic is
          * selected, no request is sent. If not set, the configs of all observed topics are read.
          *
-         * @param wanted tests a topic name
+         * @param wanted a filter on topic names
          * @return this builder
          */
         public Builder topicConfigs(Predicate<String> wanted) {
@@ -216,7 +216,7 @@ public final class ClusterObserver {
          * Sets additional topic configs to read. The default is none. The observer already reads the configs that are set on the topic and
          * the configs that affect safety, such as {@code min.insync.replicas}.
          *
-         * @param keys spelled as Kafka spells them
+         * @param keys the Kafka names of the configs
          * @return this builder
          */
         public Builder topicConfigKeys(Set<String> keys) {
@@ -226,7 +226,7 @@ public final class ClusterObserver {
 
         /**
          * Acknowledges that the principal may describe every topic. The observer cannot verify this if the principal lacks DESCRIBE on the
-         * cluster, or if the service reports neither log dirs nor ACLs. In those cases, operations that could harm a hidden topic refuse to
+         * cluster, or if the cluster reports neither log dirs nor ACLs. In those cases, operations that could harm a hidden topic refuse to
          * run unless you call this method. Topics that are known to be hidden are reported either way.
          *
          * @return this builder

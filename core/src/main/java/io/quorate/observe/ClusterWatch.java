@@ -20,8 +20,8 @@ import java.util.function.Supplier;
  * ClusterWatch.using(observer).await(ClusterConditions.brokersOnline(Set.of(1, 2, 3)), Duration.ofMinutes(2));
  * }</pre>
  *
- * <p>Observe only the sections that the conditions need: {@link Section#BROKER_CONFIGS} and {@link Section#LOG_DIRS} ask each broker, so a
- * broker that has just died delays every poll by one call timeout until the broker is fenced.
+ * <p>Observe only the sections that the conditions need: {@link Section#BROKER_CONFIGS} and {@link Section#LOG_DIRS} are read from each
+ * broker, so a broker that has just died delays every poll by one call timeout until the broker is fenced.
  *
  * <p>Thread-safe.
  */
@@ -56,7 +56,7 @@ public final class ClusterWatch {
      * Returns a watch with its own clock.
      *
      * @param observer reads the cluster
-     * @param time the clock to wait by
+     * @param time the clock that is used for waiting
      * @return the watch
      */
     public static ClusterWatch using(ClusterObserver observer, Time time) {
@@ -82,7 +82,7 @@ public final class ClusterWatch {
      * Waits until the condition is met. Changes nothing in the cluster.
      *
      * @param condition what to wait for
-     * @param timeout how long to wait; the last poll may end up to a few call timeouts later
+     * @param timeout how long to wait; the last poll may overrun this timeout by a few times the observer's call timeout
      * @return the last state that met the condition
      * @throws ConditionNotMetException after the timeout; it lists the unmet conditions
      * @throws OperationInterruptedException if the thread is interrupted

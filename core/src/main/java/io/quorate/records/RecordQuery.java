@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  * RecordQuery.text("orders").from(Instant.parse("2026-03-01T08:00:00Z")).filter(order -> "4711".equals(order.key()))
  * }</pre>
  *
- * <p>Start bounds are inclusive, and end bounds are exclusive. If a query has both offset and time bounds, a record must satisfy both. A
- * <i>gap</i> is an entry in {@link ReadResult#gaps()} that describes records that could not be read. Immutable: each method returns a new
- * query.
+ * <p>Start bounds are inclusive, and end bounds are exclusive. If a query has both offset and time bounds, a record must satisfy both.
+ *
+ * <p>A <i>gap</i> is an entry in {@link ReadResult#gaps()} that describes records that could not be read.
+ *
+ * <p>This class is immutable: each method returns a new query.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -111,8 +113,8 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Starts at an offset for each partition, for example at {@link ReadResult#nextOffsets()}. A selected partition without a start offset
-     * is an error. An offset for a partition that does not exist is also an error, unless you select partitions explicitly with
+     * Starts at a separate offset in each partition, for example at {@link ReadResult#nextOffsets()}. A selected partition without a start
+     * offset is an error. An offset for a partition that does not exist is also an error, unless you select partitions explicitly with
      * {@link #partitions}.
      *
      * @param offsets the first offset, by partition
@@ -129,7 +131,7 @@ public final class RecordQuery<K, V> {
     /**
      * Starts at the offsets that a consumer group has committed, without joining it or committing. In each partition, the read then starts
      * with the first record that the group has not finished processing. A partition with records but no committed offset is reported as a
-     * gap, because only the consumers know their {@code auto.offset.reset}. Needs DESCRIBE on the group.
+     * gap, because only the consumers know their {@code auto.offset.reset}. The principal needs DESCRIBE on the group.
      *
      * @param groupId the group, which may have members
      * @return the new query
@@ -157,7 +159,7 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Ends before an offset for each partition. A selected partition without an end offset is an error.
+     * Ends before a separate offset in each partition. A selected partition without an end offset is an error.
      *
      * @param offsets the first offset that is not read, by partition
      * @return the new query
@@ -168,7 +170,8 @@ public final class RecordQuery<K, V> {
 
     /**
      * Selects records with this timestamp or a later one. A record without a timestamp is reported as a gap. However, the broker's
-     * timestamp lookup determines where the read starts. Records without a timestamp before that offset are skipped and not reported.
+     * timestamp lookup determines the offset at which the read starts. Records without a timestamp before that offset are skipped and not
+     * reported.
      *
      * @param time the earliest timestamp
      * @return the new query
@@ -273,7 +276,10 @@ public final class RecordQuery<K, V> {
         }
     }
 
-    /** Deserializers, filters and handlers are compared with their own {@code equals}, which usually means the same instance. */
+    /**
+     * Compares this query with another. Deserializers, filters and handlers are compared with their own {@code equals} methods, so they
+     * usually must be the same instances.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof RecordQuery<?, ?> that && values().equals(that.values());

@@ -58,7 +58,7 @@ public final class SendResult implements OperationResult {
             return unknown;
         }
 
-        /** {@return where the record was written, or why not} */
+        /** {@return text that says where the record was written, or why it was not acknowledged} */
         public String describe() {
             return failure == null
                     ? "written to " + metadata

@@ -8,20 +8,23 @@ package io.quorate.topic;
 public enum Risk {
     /** Nothing to fix: the value is as declared, although the topic inherits it from the broker default. */
     NONE("has no risk"),
-    /** Unlikely to cause harm: clients keep working, and the topic retains the records that its configs guaranteed. */
+    /** Unlikely to cause harm: clients keep working, and the topic keeps every record that its previous configs would retain. */
     SAFE("costs at most disk space"),
     /** Keys map to different partitions, so per-key ordering is lost across the change. */
     ORDERING("maps keys to different partitions"),
     /**
-     * Records that the topic's configs guaranteed to retain may be lost. Also covers adding partitions to a keyed topic, which deletes
-     * nothing but permanently separates a key's new records from its old ones.
+     * Records that the topic's configs currently retain may be lost. This risk also covers adding partitions to a keyed topic, which
+     * deletes nothing but permanently separates a key's new records from its old ones.
      */
     DATA_LOSS("may delete records that are currently retained"),
     /** Fewer failures are tolerated after the change. */
     DURABILITY("leaves acknowledged records on fewer replicas"),
     /** Writes that are currently accepted may be rejected. */
     AVAILABILITY("may stop writes"),
-    /** Currently accepted records may be rejected, or reach consumers with different timestamps or an unsupported compression codec. */
+    /**
+     * Brokers may reject records that they currently accept. Records may also reach consumers with different timestamps or an unsupported
+     * compression codec.
+     */
     PRODUCER_BREAK("may break producers or consumers"),
     /** Replicas must be copied between brokers: {@link Mode#REASSIGN} copies them, at a rate that you choose. */
     HEAVY("copies replicas between brokers"),

@@ -6,7 +6,8 @@ import java.util.TreeMap;
 
 /**
  * How quickly the partitions of a failed broker get new leaders. The controller fences a broker after {@code broker.session.timeout.ms}
- * without a heartbeat. A shorter timeout speeds up failover, but a broker that only pauses briefly also loses its leaderships sooner.
+ * without a heartbeat. A shorter timeout speeds up failover, but a broker that is merely paused for a moment also loses its leaderships
+ * sooner.
  */
 public enum LeaderFailover {
     /**
@@ -16,8 +17,8 @@ public enum LeaderFailover {
     USUAL,
     /**
      * Partitions get new leaders after about 2 s, or after 3 to 4 s if the broker was the active controller as well. The controller also
-     * fences a broker that only hangs for about 2 s or more, for example in a long garbage collection or a virtual machine migration. That
-     * broker loses its leaderships and has to catch up afterwards.
+     * fences a broker that has not failed but hangs for about 2 s or more, for example in a long garbage collection or a virtual machine
+     * migration. That broker loses its leaderships and has to catch up afterwards.
      */
     FAST;
 

@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * How many brokers, controllers and racks are lost at once.
  *
- * @param brokers the number of brokers lost; a combined node also loses its controller role
- * @param controllers the number of controllers lost; a combined node also loses its broker role
+ * @param brokers the number of brokers lost. If a lost broker is a combined node, the cluster loses a controller as well
+ * @param controllers the number of controllers lost. If a lost controller is a combined node, the cluster loses a broker as well
  * @param racks the number of entire racks lost
  */
 public record Losses(int brokers, int controllers, int racks) {
@@ -22,30 +22,30 @@ public record Losses(int brokers, int controllers, int racks) {
     }
 
     /**
-     * Returns the loss of brokers.
+     * Returns a failure scenario in which the cluster loses the given number of brokers.
      *
      * @param count the number of brokers
-     * @return the loss
+     * @return the scenario
      */
     public static Losses brokers(int count) {
         return new Losses(count, 0, 0);
     }
 
     /**
-     * Returns the loss of controllers.
+     * Returns a failure scenario in which the cluster loses the given number of controllers.
      *
      * @param count the number of controllers
-     * @return the loss
+     * @return the scenario
      */
     public static Losses controllers(int count) {
         return new Losses(0, count, 0);
     }
 
     /**
-     * Returns the loss of racks.
+     * Returns a failure scenario in which the cluster loses the given number of racks.
      *
      * @param count the number of racks
-     * @return the loss
+     * @return the scenario
      */
     public static Losses racks(int count) {
         return new Losses(0, 0, count);

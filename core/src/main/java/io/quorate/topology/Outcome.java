@@ -6,8 +6,8 @@ package io.quorate.topology;
  *
  * @param writes whether producers with {@code acks=all} can write to every partition
  * @param data whether acknowledged records are safe even if the lost disks are never recovered
- * @param quorumKept whether a majority of the controllers is left. Without a majority, no leader is elected, nothing is created, and no
- *     broker starts
+ * @param quorumKept whether a majority of the controllers is left. Without a majority, leaders cannot be elected, resources such as topics
+ *     cannot be created, and brokers cannot start
  */
 public record Outcome(Writes writes, DataSafety data, boolean quorumKept) {
     /** Whether producers can write. */

@@ -138,7 +138,10 @@ public final class TopologyNode {
         return storage;
     }
 
-    /** {@return the id of the node's metadata log dir, or empty} The initial voters of a dynamic quorum are formatted with this id. */
+    /**
+     * {@return the id of the node's metadata log dir, or empty} If the node is an initial voter of a dynamic quorum, its storage is
+     * formatted with this id.
+     */
     public Optional<Uuid> directoryId() {
         return directoryId;
     }
@@ -271,7 +274,7 @@ public final class TopologyNode {
         }
 
         /**
-         * Adds a log dir. If not set, {@code /var/lib/kafka/data}.
+         * Adds a log dir. If none is added, the node uses {@code /var/lib/kafka/data}.
          *
          * @param path the path of the log dir
          * @return this builder

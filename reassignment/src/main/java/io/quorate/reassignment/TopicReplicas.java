@@ -28,9 +28,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Changes the replication factor of topics to their declared value, for {@link io.quorate.topic.Mode#REASSIGN}.
- * {@link io.quorate.topic.apply.TopicReconciler} discovers this class automatically. To keep a journal, or to receive events, create your
- * own instance:
+ * Changes the replication factor of each topic to its declared value in mode {@link io.quorate.topic.Mode#REASSIGN}.
+ * {@link io.quorate.topic.apply.TopicReconciler} discovers this class automatically. To record progress in a journal or to receive events,
+ * create your own instance:
  *
  * <pre>{@code
  * TopicReconciler topics = TopicReconciler.builder(admin)

@@ -44,18 +44,21 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>A restore creates missing resources and sets missing values. It deletes nothing, and is idempotent. A group that has advanced since
- * the backup keeps its offsets, and offsets that do not apply to the target are reported as warnings. If the target cluster already has
- * topics, a config change that is risky or lowers a limit needs {@link RestoreOptions.Builder#consent}. Before the first write, the brokers
- * check each creation, config and quota with {@code validateOnly}. If they refuse any change, nothing is written. Records are not in a
- * backup, nor are passwords of SCRAM users.
+ * the backup keeps its offsets. A backup contains neither records nor the passwords of SCRAM users, so these are not restored.
  *
- * <p>Requires Kafka 2.3 to alter configs (KIP-339), 2.6 for quotas (KIP-546), and 2.8 to restore exact offsets, which
- * relies on topic ids (KIP-516). Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>If the target cluster already has topics, a change needs {@link RestoreOptions.Builder#consent} if it is risky, or if it lowers a
+ * limit such as a quota or a numeric broker config. Before the first write, the brokers check each creation, config and quota with
+ * {@code validateOnly}. If they refuse any change, nothing is written.
+ *
+ * <p>Altering configs requires Kafka 2.3 or later (KIP-339), and setting quotas requires 2.6 or later (KIP-546). Restoring exact offsets
+ * requires 2.8 or later, because it relies on topic ids (KIP-516). This class is thread-safe. The caller owns {@code Admin} and closes it.
  *
  * <p>A topic is not created if the source cluster did not report its replica lists or configs. If some topics are hidden from the
- * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused. A plan lists the
- * partitions in which a group had no committed offset. A share group resumes at its start offset, so records that it had acknowledged
- * beyond that offset may be delivered again.
+ * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused.
+ *
+ * <p>The plan warns of each saved offset that cannot be used in the target cluster, for example because its partition does not exist there.
+ * The plan also lists the partitions in which a group had no committed offset. A share group resumes at its start offset, so records that
+ * it had acknowledged beyond that offset may be delivered again.
  */
 public final class ClusterRestore {
     private final AdminCalls calls;
@@ -70,9 +73,9 @@ public final class ClusterRestore {
     }
 
     /**
-     * {@return a restore with default settings}
+     * {@return a {@code ClusterRestore} with default settings}
      *
-     * @param admin a client of the target; the caller closes it
+     * @param admin a client of the target cluster; the caller closes it
      */
     public static ClusterRestore using(Admin admin) {
         return builder(admin).build();
@@ -81,7 +84,7 @@ public final class ClusterRestore {
     /**
      * {@return a builder}
      *
-     * @param admin a client of the target; the caller closes it
+     * @param admin a client of the target cluster; the caller closes it
      */
     public static Builder builder(Admin admin) {
         return new Builder(admin);
@@ -231,9 +234,9 @@ public final class ClusterRestore {
         }
 
         /**
-         * Sets the timeout of each call. Default: 30 s.
+         * Sets the timeout of each call. The default is 30 s.
          *
-         * @param timeout must be positive
+         * @param timeout the timeout; must be positive
          * @return this builder
          * @throws IllegalArgumentException if it is not positive
          */
@@ -243,7 +246,7 @@ public final class ClusterRestore {
         }
 
         /**
-         * Sets the clock. Default: the system clock.
+         * Sets the clock. The default is the system clock.
          *
          * @param clock the clock
          * @return this builder
@@ -264,7 +267,7 @@ public final class ClusterRestore {
             return this;
         }
 
-        /** {@return the restore} */
+        /** {@return the {@code ClusterRestore}} */
         public ClusterRestore build() {
             return new ClusterRestore(this);
         }

@@ -66,7 +66,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     }
 
     /**
-     * Reports the outcome for each difference. Includes differences that appeared during the run.
+     * Reports the outcome for each drift, including drifts that appeared during the run.
      *
      * @return a report that can be rendered as text or JSON
      */

@@ -10,13 +10,14 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Adds or removes replicas for {@link io.quorate.topic.Mode#REASSIGN}. {@code io.quorate:quorate-reassignment} provides the implementation,
- * which {@link TopicReconciler} finds with {@link java.util.ServiceLoader}; there is no need to write another. Must be thread-safe.
+ * which {@link TopicReconciler} finds with {@link java.util.ServiceLoader}; there is no need to write another. Implementations must be
+ * thread-safe.
  */
 public interface TopicReassigner {
     /**
      * A request to change replication factors.
      *
-     * @param admin a client of the cluster; stays open until the reassignment has ended
+     * @param admin a client of the cluster, which stays open until the reassignment has ended
      * @param callTimeout the timeout of each call
      * @param time the clock
      * @param replicationFactors the target replication factor, by topic
@@ -35,11 +36,11 @@ public interface TopicReassigner {
     }
 
     /**
-     * Starts the reassignment on a separate thread. Changes the cluster.
+     * Starts the reassignment on a separate thread. This method changes the cluster.
      *
      * @param request the requested changes
      * @return the running reassignment, which covers all topics except those in {@link TopicReassignment#refused()}
-     * @throws io.quorate.error.KafkaOperationException if it cannot begin; nothing was changed
+     * @throws io.quorate.error.KafkaOperationException if the reassignment cannot begin; nothing was changed
      * @throws IllegalArgumentException if the throttle is too low; nothing was changed
      */
     TopicReassignment start(Request request);

@@ -41,22 +41,25 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <ol>
- *   <li>Describes the declared topics by name, which distinguishes missing, denied and unreachable topics.
- *   <li>Plans steps according to the {@link Mode} and the {@linkplain TopicConsent risks that you accept}. No topic is ever deleted or
+ *   <li>The reconciler describes the declared topics by name, which distinguishes missing, denied and unreachable topics.
+ *   <li>It plans steps according to the {@link Mode} and the {@linkplain TopicConsent risks that you accept}. No topic is ever deleted or
  *       recreated.
- *   <li>Refuses a step if its topic has changed since planning. Brokers accept or reject each topic separately.
- *   <li>Waits until each changed partition has a leader and at least {@code min.insync.replicas} in-sync replicas.
- *   <li>In mode {@link Mode#REASSIGN}, reassigns replicas.
- *   <li>Reads the topics again, and reports the remaining differences, which are called drifts.
+ *   <li>It refuses a step if its topic has changed since planning. Brokers accept or reject each topic separately.
+ *   <li>It waits until each changed partition has a leader and at least {@code min.insync.replicas} in-sync replicas.
+ *   <li>In mode {@link Mode#REASSIGN}, it reassigns replicas.
+ *   <li>It reads the topics again, and reports the remaining differences, which are called drifts.
  * </ol>
  *
- * <p>Any number of applications may reconcile concurrently. Tested with Kafka 4.3.1 and 3.9.2; changing configs
- * requires 2.3. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>The reconciler was tested with Kafka 4.3.1 and 3.9.2. Changing configs requires Kafka 2.3 or later.
  *
- * <p>A step that another client has already made succeeds as {@code DONE_BY_ANOTHER}. After a timeout the topic is read again, and the
- * change is repeated once if it was not applied. If two patterns declare contradictory values for a setting, that setting is not changed,
- * and the plan names both patterns. Rules and patterns apply to the topics that the principal may describe. If the reconciler detects that
- * ACLs hide other topics, the report lists them as "Not checked", and they do not fail the check.
+ * <p>This class is thread-safe. The caller owns {@code Admin} and closes it. Any number of applications may reconcile concurrently. A step
+ * that another client has already applied succeeds as {@code DONE_BY_ANOTHER}. If a change times out, the topic is read again, and the
+ * change is repeated once if it was not applied.
+ *
+ * <p>Besides individual topics, {@link TopicPolicies} can declare name patterns, which configure every matching topic, and rules, which are
+ * requirements for all topics. If two patterns declare contradictory values for a setting, that setting is not changed, and the plan names
+ * both patterns. Rules and patterns apply to the topics that the principal may describe. If the reconciler detects that ACLs hide other
+ * topics, the report lists the hidden topics as "Not checked", and they do not fail the check.
  *
  * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
  * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
@@ -72,8 +75,8 @@ import org.slf4j.LoggerFactory;
  * <p>During a reassignment, the reconciler compares the declaration with the target replication factor, and adds no partitions. Without
  * {@code DESCRIBE} on the cluster, it cannot list reassignments. If a partition then has more replicas than declared and a replica is out
  * of sync, the replication factor is reported as not verified. A broker's metadata can also show the old replicas shortly after a
- * reassignment has completed. So if such a partition has an out-of-sync replica on a running broker, the reconciler reads the topic again
- * for up to 5 s before it reports a drift.
+ * reassignment has completed. Therefore, if a partition has more replicas than declared and has an out-of-sync replica on a running broker,
+ * the reconciler reads the topic again for up to 5 s before it reports a drift.
  *
  * <p>If a topic inherits a config, the reconciler reads the default from each broker, including synonyms such as
  * {@code log.retention.hours}. A stopped broker is assumed to have the defaults of the other brokers. However, if all replicas of a
@@ -167,12 +170,14 @@ public final class TopicReconciler {
     /**
      * Explains the plan that {@link #plan(TopicReport, Mode, TopicConsent...)} makes, and says which steps brokers have not validated.
      *
-     * <p>Brokers validate new topics and config changes, and run their policy plug-ins on them. Kafka charges validated partitions to the
-     * controller mutation quota. If such a quota is set, or quotas cannot be read, this method therefore validates only one
-     * single-partition topic for each combination of replication factor and configs. If the principal is read-only or throttled, or the
-     * brokers do not respond, the method checks Apache Kafka's rules locally. Added partitions are always checked locally, against the
-     * number of brokers and the KRaft controller's limit of 10,000 in one operation. A step that was not fully validated stays in the plan.
-     * {@code apply} does not validate first, because brokers run the same checks on the write itself.
+     * <p>Brokers validate new topics and config changes, and run their policy plug-ins on them. Partitions count against the controller
+     * mutation quota even if they are only validated. If such a quota is set, or quotas cannot be read, this method therefore validates
+     * only one single-partition topic for each combination of replication factor and configs.
+     *
+     * <p>If the principal is read-only or throttled, or the brokers do not respond, the method checks Apache Kafka's rules locally. Added
+     * partitions are always checked locally, against the number of brokers and the KRaft controller's limit of 10,000 partitions in one
+     * operation. A step that was not fully validated stays in the plan. {@code apply} does not validate first, because brokers run the same
+     * checks on the write itself.
      *
      * @param report the report from {@link #observe}
      * @param mode the allowed changes
@@ -221,7 +226,7 @@ public final class TopicReconciler {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws IllegalArgumentException if they were planned for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
-     * @deprecated does not report the violations that the plan does not fix; use {@link #applyPlan}
+     * @deprecated this method does not report the violations that the plan leaves unfixed; use {@link #applyPlan}
      */
     @Deprecated
     public List<StepResult> apply(TopicChanges changes) {
@@ -262,11 +267,12 @@ public final class TopicReconciler {
     }
 
     /**
-     * Checks the topics of an application that is starting, and logs the warnings. Changes nothing in the cluster. See {@link #ensure}.
-     * Rules cover only {@linkplain TopicPolicies#forOwnTopics the application's own topics}; {@link #observe} checks all topics.
+     * Checks the topics of an application that is starting, and logs the warnings. Changes nothing in the cluster. See {@link #ensure}. The
+     * rules in {@code policies} cover only {@linkplain TopicPolicies#forOwnTopics the application's own topics}; {@link #observe} checks
+     * all topics.
      *
      * @param policies the topics that the application needs
-     * @param timeout the limit for the whole check
+     * @param timeout the time limit for the whole check
      * @return the result, which may have warnings
      * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application; {@link TopicPolicies#failingIfUnsafe()}
      *     tolerates more differences
@@ -281,7 +287,7 @@ public final class TopicReconciler {
      *
      * @param policies the topics that the application needs
      * @param mode the allowed changes
-     * @param timeout the limit for the whole check
+     * @param timeout the time limit for the whole check
      * @return the result, which may have warnings
      */
     @CanIgnoreReturnValue
@@ -301,16 +307,17 @@ public final class TopicReconciler {
      * <p>On a busy machine, the client may wait for an unresponsive broker several times longer than {@code request.timeout.ms}. To prevent
      * this, set {@code metadata.recovery.rebootstrap.trigger.ms} (kafka-clients 4.0 or newer) to just under twice
      * {@code request.timeout.ms}. When the client rebootstraps, it discards the brokers that it has discovered, so list several brokers in
-     * {@code bootstrap.servers}. {@code Quorate.connect} sets both timeouts. The check lists all topics only if the policies have rules,
-     * patterns or owned names, or to suggest a similar name for a missing topic.
+     * {@code bootstrap.servers}. {@code Quorate.connect} sets both the request timeout and the rebootstrap trigger.
      *
-     * <p>If the policies have rules but no {@linkplain TopicPolicies#owned() owned names}, the rules apply to the whole cluster. The check
-     * then reads every topic, so that you can use {@link StartUpResult#failingOn} to fail on any of them. If other teams' topics do not
-     * matter, pass {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
+     * <p>Policies can reserve topic names for the application. These names are called {@linkplain TopicPolicies#owned() owned names}. The
+     * check lists all topics only if the policies have rules, patterns or owned names, or if it needs to suggest a similar name for a
+     * missing topic. If the policies have rules but no owned names, the rules apply to the whole cluster. The check then reads every topic,
+     * so that you can use {@link StartUpResult#failingOn} to fail on any of them. If other teams' topics do not matter, pass
+     * {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
      *
      * @param policies the topics that the application needs
      * @param mode the allowed changes
-     * @param timeout the limit for the whole check, apart from {@link Builder#reassignWithin}
+     * @param timeout the time limit for the whole check, apart from {@link Builder#reassignWithin}
      * @param consents the accepted risks, topic by topic
      * @return the result, to be checked by the caller
      * @throws io.quorate.observe.ClusterObservationException if no broker responds in time, or the login fails
@@ -332,7 +339,7 @@ public final class TopicReconciler {
      * retry topic is less durable than its main topic. Changes nothing in the cluster.
      *
      * @param usage the topics that the application uses
-     * @param timeout the limit for all calls together
+     * @param timeout the time limit for all calls together
      * @return warnings, and policies that would declare the topics
      * @throws io.quorate.observe.ClusterObservationException if no broker responds in time, or the login fails
      */
@@ -356,9 +363,9 @@ public final class TopicReconciler {
      * @param mode the allowed changes
      * @param startUp what to do while the cluster cannot be reached
      * @param consents the accepted risks, by topic
-     * @return a handle: already completed unless the policy continues in the background
-     * @throws io.quorate.observe.ClusterObservationException if no broker responds and the policy is to fail, or the
-     *     timeout expires
+     * @return a handle to the check, which has already completed unless {@code startUp} retries in the background
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds to the single attempt of {@link StartUpPolicy.FailFast},
+     *     or within the timeout of {@link StartUpPolicy.WaitUpTo}
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -406,9 +413,9 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets the timeout of each call. Default: 10 s, which outlasts a leader election.
+         * Sets the timeout of each call. The default is 10 s, which outlasts a leader election.
          *
-         * @param timeout must be positive
+         * @param timeout the timeout; must be positive
          * @return this builder
          */
         public Builder callTimeout(Duration timeout) {
@@ -417,8 +424,7 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets how long to wait for changed topics to become usable. Default: 30 s, like a client's {@code
-         * request.timeout.ms}.
+         * Sets how long to wait for changed topics to become usable. The default is 30 s, like a client's {@code request.timeout.ms}.
          *
          * @param timeout the maximum time to wait; zero disables waiting
          * @return this builder
@@ -441,11 +447,12 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets the replication throttle of each broker for reassignments. Default: none. If the process is killed, the throttle stays on
-         * the brokers. You can then resume the reassignment if {@code TopicReplicas} recorded its progress in a journal, or remove the
-         * throttle with {@code ThrottleJanitor}.
+         * Sets the replication throttle of each broker for reassignments. By default, there is no throttle. If the process is killed, the
+         * throttle stays on the brokers. You can then resume the reassignment if {@code TopicReplicas} recorded its progress in a journal,
+         * or remove the throttle with {@code ThrottleJanitor}.
          *
-         * @param rate in bytes per second; must exceed the produce rate of these topics times their new replication factor
+         * @param rate the rate in bytes per second; must exceed the produce rate of the reassigned topics times their new replication
+         *     factor
          * @return this builder
          */
         public Builder reassignmentThrottle(long rate) {
@@ -454,7 +461,7 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets the reassignment engine. Default: the engine in {@code io.quorate:quorate-reassignment}, if it is on the class path.
+         * Sets the reassignment engine. The default is the engine in {@code io.quorate:quorate-reassignment}, if it is on the class path.
          *
          * @param engine the engine, for example an engine that records its progress so that a reassignment can be resumed
          * @return this builder
@@ -465,7 +472,7 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets the clock. If not set, {@link Time#system()}.
+         * Sets the clock. The default is {@link Time#system()}.
          *
          * @param clock the clock
          * @return this builder
@@ -477,7 +484,7 @@ public final class TopicReconciler {
 
         /**
          * Enables a {@link io.quorate.observe.ConnectionDiagnosis}, which reports why a start-up check cannot connect. An unresponsive port
-         * then adds about 4 s to the check's timeout. {@code Quorate.connect} sets this.
+         * then adds about 4 s to the check's timeout. {@code Quorate.connect} enables the diagnosis.
          *
          * @param clientSettings the settings that the {@code Admin} was created with
          * @return this builder

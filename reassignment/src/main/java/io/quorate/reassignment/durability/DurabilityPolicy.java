@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas, {@code min.insync.replicas} and controllers that a cluster should have.
+ * The replication factor, {@code min.insync.replicas} and number of controllers that a cluster should have.
  *
  * <p>Immutable. The default is {@code DurabilityPolicy.builder().build()}. It requires three controllers. For all topics, including
  * internal topics, it requires three replicas and {@code min.insync.replicas=2}.
@@ -57,7 +57,7 @@ public final class DurabilityPolicy {
         return new Builder();
     }
 
-    /** {@return how many replicas each partition should have at least: 2 or more} */
+    /** {@return the minimum number of replicas for each partition, which is 2 or more} */
     public int replicationFactor() {
         return replicationFactor;
     }
@@ -67,7 +67,7 @@ public final class DurabilityPolicy {
         return minInSyncReplicas;
     }
 
-    /** {@return whether values above the policy's are lowered to match it; {@code false} if values are only raised} */
+    /** {@return whether values that exceed the policy are lowered to match it; {@code false} if values are only raised} */
     public boolean isExact() {
         return exact;
     }
@@ -151,9 +151,9 @@ public final class DurabilityPolicy {
         private Builder() {}
 
         /**
-         * Sets how many replicas each partition should have at least. If not set, 3.
+         * Sets the minimum number of replicas for each partition. The default is 3.
          *
-         * @param factor 2 or more
+         * @param factor the replication factor; must be at least 2
          * @return this builder
          */
         public Builder replicationFactor(int factor) {
@@ -162,10 +162,10 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets {@code min.insync.replicas}. If not set, 2.
+         * Sets {@code min.insync.replicas}. The default is 2.
          *
-         * @param replicas 1 or more, and smaller than the replication factor. If the two were equal, the loss of one broker would stop
-         *     every {@code acks=all} producer
+         * @param replicas the value; must be at least 1 and smaller than the replication factor. If the two were equal, the loss of one
+         *     broker would stop every {@code acks=all} producer
          * @return this builder
          */
         public Builder minInSyncReplicas(int replicas) {
@@ -185,9 +185,9 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets the number of voters in the controller quorum. If not set, 3.
+         * Sets the number of voters in the controller quorum. The default is 3.
          *
-         * @param count an odd number: an even one tolerates no more failures than the odd number below it
+         * @param count the number of voters; must be odd, because an even number tolerates no more failures than the odd number below it
          * @return this builder
          */
         public Builder controllers(int count) {
@@ -196,7 +196,7 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets which topics should be made durable. If not set, all topics, including internal ones.
+         * Sets which topics should be made durable. The default is all topics, including internal ones.
          *
          * @param covered a filter on topic names
          * @return this builder
@@ -208,8 +208,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets a controller's endpoint. Needed for controllers that are not brokers, because the cluster only reports the endpoints of
-         * voters. If not set, the endpoint is taken from the node's own broker configs.
+         * Sets a controller's endpoint. This is needed for controllers that are not brokers, because the cluster only reports the endpoints
+         * of voters. If not set, the endpoint is taken from the node's own broker configs.
          *
          * @param nodeId the controller's node id
          * @param endpoint its controller listener
@@ -221,10 +221,10 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Names permanently removed nodes, such as a broker that was emptied and stopped. The run unregisters them and removes them from
-         * the quorum's voters. A node that still runs or hosts replicas is left alone, and the {@link DurabilityChecklist} is then not met.
-         * If not set, no node is retired. Before Kafka 4.0, a stopped broker is indistinguishable from an unregistered broker, so every new
-         * plan unregisters these nodes again.
+         * Names permanently removed nodes, such as a broker that was emptied and stopped. Executing the plan unregisters them and removes
+         * them from the quorum's voters. A node that still runs or hosts replicas is left alone, and the {@link DurabilityChecklist} is
+         * then not met. If not set, no node is retired. Before Kafka 4.0, a stopped broker is indistinguishable from an unregistered
+         * broker, so every new plan unregisters these nodes again.
          *
          * @param nodeIds their node ids
          * @return this builder
@@ -236,7 +236,8 @@ public final class DurabilityPolicy {
 
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. The plan then warns instead of being refused. If not set, none. This setting is stored with the plan.
+         * leader keeps. The plan then warns instead of being refused. By default, this is not allowed on any broker. This setting is stored
+         * with the plan.
          *
          * @param brokers their node ids
          * @return this builder

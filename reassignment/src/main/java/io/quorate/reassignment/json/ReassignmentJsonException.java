@@ -24,7 +24,7 @@ public final class ReassignmentJsonException extends IllegalArgumentException {
         this.problems = new ArrayList<>(List.of(problem));
     }
 
-    /** {@return the first errors of each kind, with their locations in the input} The message may show fewer errors than this list. */
+    /** {@return up to the first 100 errors, with their locations in the input} The message may show fewer errors than this list. */
     public List<String> problems() {
         return List.copyOf(problems);
     }

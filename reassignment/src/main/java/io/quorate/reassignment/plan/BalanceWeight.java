@@ -6,7 +6,8 @@ public enum BalanceWeight {
     /** The number of replicas. */
     COUNT,
     /**
-     * The total size of the replicas. A broker may differ from the mean by the {@link ReassignmentRequest.Builder#byteTolerance(double)}.
+     * The total size of the replicas. The total on each broker may deviate from the mean by up to the fraction that is set with
+     * {@link ReassignmentRequest.Builder#byteTolerance(double)}.
      */
     BYTES
 }

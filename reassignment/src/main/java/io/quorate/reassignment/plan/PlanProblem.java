@@ -80,7 +80,7 @@ public sealed interface PlanProblem extends Finding {
      * Partitions cannot be spread over racks as {@link RackRule#STRICT} requires.
      *
      * @param partitions examples of the affected partitions
-     * @param count how many there are
+     * @param count the total number of affected partitions
      * @param reason the cause
      */
     record RacksNotSpread(List<String> partitions, int count, String reason) implements PlanProblem {

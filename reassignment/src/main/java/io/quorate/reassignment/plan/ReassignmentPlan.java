@@ -22,8 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moves that reach a goal, with their reasons and a lower bound on the movement needed. If the goal cannot be reached, the plan lists
- * the problems instead.
+ * A plan of the replica moves that achieve the goal of a {@link ReassignmentRequest}. The plan includes the reason for each move, and a
+ * lower bound on how much any plan would have to move. If the goal cannot be reached, the plan lists the problems instead.
  *
  * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
  */
@@ -98,7 +98,10 @@ public final class ReassignmentPlan implements Plan {
         return request;
     }
 
-    /** {@return the placement that the plan was made from} A rollback restores these replicas, in this order. */
+    /**
+     * {@return the replica placement that the plan was made from} A rollback restores each partition's replica list, including the order of
+     * its replicas, from this placement.
+     */
     public ReplicaMap before() {
         return before;
     }
@@ -109,9 +112,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Returns the partitions that change, in the order of topics and partitions.
-     *
-     * @return a view that creates each move on access; empty if there is nothing to do, or there are problems
+     * {@return the move of each partition that changes, ordered by topic and partition} The list is a view that creates each move on
+     * access. It is empty if there is nothing to do, or if the plan has problems.
      */
     public List<PartitionMove> moves() {
         return moves;
@@ -131,12 +133,12 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Returns the partitions whose leader the run will change to the preferred one, whether or not their replicas change. The current
-     * leaders are read again when the plan is executed. The elections are therefore not part of the plan's {@link #fingerprint()}, and a
-     * leader change does not invalidate a stored plan.
+     * Returns the partitions whose preferred leader will be elected when the plan is executed, whether or not their replicas change. The
+     * current leaders are read again at that time. The elections are therefore not part of the plan's {@link #fingerprint()}, and a leader
+     * change does not invalidate a stored plan.
      *
-     * @return each partition with the node id of its new leader, in the order of topics and partitions; empty if the plan was made
-     *     from a {@link ReplicaMap}, which has no current leaders
+     * @return each partition with the node id of its new leader, ordered by topic and partition; empty if the plan was made from a
+     *     {@link ReplicaMap}, which has no current leaders
      */
     public Map<TopicPartition, Integer> elections() {
         Map<TopicPartition, Integer> leaders = new LinkedHashMap<>();
@@ -146,7 +148,7 @@ public final class ReassignmentPlan implements Plan {
         return Collections.unmodifiableMap(leaders);
     }
 
-    /** {@return how much the plan copies, and the lower bound with its proof} */
+    /** {@return how much the plan copies, the lower bound on how much any plan must copy, and the proof of that bound} */
     public MovementBound bound() {
         return explanation.bound();
     }
@@ -234,9 +236,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Returns advice on the data that the plan copies: the amount, a suggested throttle, and the topics that account for most of it.
-     *
-     * @return sentences; none if the plan copies no data
+     * {@return sentences of advice on the data that the plan copies} The advice gives the amount of data, a suggested throttle, and the
+     * topics that account for most of the data. The list is empty if the plan copies no data.
      */
     public List<String> copyAdvice() {
         return CopyAdvice.of(this);

@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The progress of one partition's copy.
+ * The progress of copying one partition to its new replicas.
  *
  * @param partition the partition
  * @param adding the brokers that it is being copied to

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A snapshot of a run's progress. While the run moves replicas between log dirs, the figures cover only those moves, and {@code brokers} is
- * empty.
+ * A snapshot of the progress of a reassignment run. While the run moves replicas between log dirs, the figures cover only those moves, and
+ * {@code brokers} is empty.
  *
  * @param at the timestamp
  * @param phase the current phase
@@ -56,7 +56,7 @@ public record ReassignmentProgress(
      * Returns how many moves there are in a state.
      *
      * @param state the state
-     * @return 0 or more
+     * @return the number of moves, which may be 0
      */
     public int count(MoveState state) {
         return moves.getOrDefault(state, 0);

@@ -6,7 +6,7 @@ package io.quorate.reassignment.progress;
  *
  * @param done the number of completed parts of the step. A part is a partition or a node
  * @param total the total number of parts
- * @param bytesDone the bytes copied, measured by the size of the new replicas, so it includes newly produced records
+ * @param bytesDone the bytes copied, measured by the size of the new replicas. This size includes newly produced records
  * @param bytes the total bytes to copy; 0 if the step copies nothing
  */
 public record StepProgress(int done, int total, long bytesDone, long bytes) {

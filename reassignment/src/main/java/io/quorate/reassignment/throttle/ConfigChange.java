@@ -9,19 +9,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Internal, public only for another package of Quorate: a change of one config. List configs are changed with append and subtract where
- * possible. The controller applies these operations atomically, so entries that other clients add at the same time are kept. The behaviour
- * here was observed on 3.9.2 and 4.3.1.
+ * Internal, public only for another package of Quorate. Describes a change to one config. List configs are changed with append and subtract
+ * where possible. The controller applies these operations atomically, so entries that other clients add at the same time are kept. This
+ * record models the behaviour that was observed on Kafka 3.9.2 and 4.3.1.
  *
- * @param kind what to do
+ * @param kind the kind of change
  * @param value the value, or the entries of a list; empty to delete
  */
 public record ConfigChange(Kind kind, String value) {
-    /** What to do. */
+    /** The kind of change. */
     public enum Kind {
-        /** The config gets the value. */
+        /** Sets the config to the value. */
         SET,
-        /** Whatever is set on the resource is deleted. */
+        /** Deletes the value that is set for the config on the resource. */
         DELETE,
         /** Adds the entries that the list lacks. Nothing can be appended to {@code *}. */
         APPEND,

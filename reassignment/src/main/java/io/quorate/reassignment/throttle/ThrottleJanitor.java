@@ -99,8 +99,8 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Looks for throttles that no ongoing reassignment needs. Changes nothing. Offline brokers are not queried. The report lists them in
-     * {@link ThrottleReport#gaps()}, along with topics that the principal may not describe.
+     * Looks for throttles that no ongoing reassignment needs. Changes nothing. Offline brokers are not queried. The report lists those
+     * brokers in {@link ThrottleReport#gaps()}, along with topics that the principal may not describe.
      *
      * @return the report. It lists no throttles while a tool has a {@linkplain Claim claim} on the cluster or on any node. A claim marks an
      *     operation in progress, which may still need its throttle. The report also lists no throttles if the ongoing reassignments or the
@@ -171,8 +171,8 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Removes throttles after reading them again. A throttle that has changed or is now needed is left alone. If part of a replica list is
-     * needed, that part is kept.
+     * Removes throttles after reading them again. A throttle that has changed or is now needed is left alone. If some entries in a topic's
+     * list of throttled replicas are still needed, those entries are kept.
      *
      * @param agreed the throttles to remove, from a {@link #observe() report}
      * @return the throttles that were removed and those that were kept

@@ -4,8 +4,8 @@ package io.quorate.testkit.distribution;
 import java.util.List;
 
 /**
- * Downloads the jars of Kafka releases, so that tests need no network later, for example before an offline build or when building a CI
- * image. The same settings apply as for {@link KafkaDistribution#of}.
+ * Downloads the jars of Kafka releases, so that tests need no network later. Run it, for example, before an offline build or when building
+ * a CI image. The same settings apply as for {@link KafkaDistribution#of}.
  *
  * <pre>{@code
  * mvn test-compile exec:java -Dexec.classpathScope=test \
@@ -20,7 +20,7 @@ public final class FetchKafka {
     /**
      * Fetches releases, and prints the location of each.
      *
-     * @param versions releases, such as {@code 3.9.2}; if there are none, {@value KafkaDistribution#CURRENT}
+     * @param versions the releases, such as {@code 3.9.2}. The default is {@value KafkaDistribution#CURRENT}
      * @throws DistributionException if a release cannot be fetched
      */
     public static void main(String... versions) {

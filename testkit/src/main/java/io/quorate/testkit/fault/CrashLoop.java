@@ -64,7 +64,7 @@ public final class CrashLoop implements Fault {
         end.countDown();
     }
 
-    /** {@return how often the node was killed} */
+    /** {@return the number of times that the node was killed} */
     public int crashes() {
         return crashes.get();
     }

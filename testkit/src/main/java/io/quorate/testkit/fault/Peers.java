@@ -11,9 +11,9 @@ public enum Peers {
      */
     BROKERS(Traffic.BROKER),
     /**
-     * The controllers. If the node is itself a controller, the brokers that connect to it are included. These connections carry heartbeats,
-     * metadata and votes. In ZooKeeper mode, this constant selects the connections to ZooKeeper, which are used for sessions, metadata and
-     * controller election.
+     * The controllers. If the node is itself a controller, its peers also include the brokers that connect to it. These connections carry
+     * heartbeats, metadata and votes. In ZooKeeper mode, this constant selects the connections to ZooKeeper, which are used for sessions,
+     * metadata and controller election.
      *
      * <p>A broker that is cut off from the controllers keeps serving outdated metadata, in which it is online and still a leader. If the
      * admin client of an assertion is connected to that broker, the assertion sees the outdated metadata. To prevent this, also cut the

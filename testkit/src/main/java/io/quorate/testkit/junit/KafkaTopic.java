@@ -11,17 +11,15 @@ import java.lang.annotation.Target;
  * Creates a topic for a test. An annotated {@code String} parameter receives the topic's name, and an annotated {@code Workload} parameter
  * writes to it. The topic exists and all its replicas are in sync when the test begins.
  *
- * <p>The name consists of the given prefix, the test's name and a number, so that no two tests of a cluster share a topic.
+ * <p>The name consists of the given prefix, the test's name and a number, so that tests that use the same cluster never share a topic.
  */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface KafkaTopic {
     /**
-     * Returns the prefix of the topic name.
-     *
-     * @return a prefix of letters, digits, {@code .}, {@code _} and {@code -}. The default is the parameter's name. If the test was
-     *     compiled without {@code -parameters}, that name is {@code arg0}, {@code arg1} and so on
+     * {@return the prefix of the topic name} The prefix may contain letters, digits, {@code .}, {@code _} and {@code -}. The default is the
+     * parameter's name. If the test was compiled without {@code -parameters}, that name is {@code arg0}, {@code arg1} and so on.
      */
     String value() default "";
 
@@ -31,10 +29,6 @@ public @interface KafkaTopic {
     /** {@return the replication factor} The default is 0, which means one replica per broker, up to 3. */
     int replicas() default 0;
 
-    /**
-     * Returns the topic configs.
-     *
-     * @return Kafka topic configs, each as {@code key=value}. If not set, the cluster's defaults apply
-     */
+    /** {@return the Kafka topic configs, each as {@code key=value}} If none are set, the cluster's defaults apply. */
     String[] properties() default {};
 }

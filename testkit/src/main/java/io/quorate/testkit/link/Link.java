@@ -25,7 +25,7 @@ public record Link(OptionalInt from, int to, Traffic traffic) {
     }
 
     /**
-     * Returns whether a node opens the connections.
+     * Returns whether the given node opens the connections of this link.
      *
      * @param nodeId a node
      * @return whether it is the opening side

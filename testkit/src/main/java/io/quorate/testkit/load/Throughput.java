@@ -39,7 +39,7 @@ public record Throughput(long records, long bytes, Duration duration, LatencyPer
      * Returns a one-line comparison with an earlier measurement.
      *
      * @param before the earlier measurement
-     * @return the rate and the 99th percentile, before and after, and the changes in percent
+     * @return the record rate and the 99th percentile latency of both measurements, and the changes in percent
      */
     public String comparedWith(Throughput before) {
         return String.format(

@@ -23,7 +23,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The history of each record of a {@link Workload}. It can be saved, and verified later or by a newer release.
+ * The history of each record of a {@link Workload}. You can save it and verify it later, even with a newer release of Quorate.
  *
  * <pre>{@code
  * report.history().save(Path.of("target/failover.history"));
@@ -32,8 +32,8 @@ import java.util.zip.GZIPOutputStream;
  * Files.writeString(Path.of("failover.svg"), again.timeline().svg());
  * }</pre>
  *
- * <p>The file is gzip-compressed and takes a few bytes per record. It contains the names of topics, partitions and producers, and client
- * failures, but no client settings.
+ * <p>The file is gzip-compressed and takes a few bytes per record. It contains client failures and the names of topics, partitions and
+ * producers. It contains no client settings.
  */
 public final class WorkloadHistory {
     private static final int MAGIC = 0x5152_5448;

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Information that is read from a node's host for the checks before an upgrade.
  *
- * @param java the feature version of the Java that the node starts with, for example 17
+ * @param java the feature version of the Java runtime that the node starts with, for example 17
  * @param configProblems the settings that prevent the target release from starting
  * @param deprecatedRequests the number of requests that used an API version that Kafka 4.0 no longer supports, counted since the node
  *     started

@@ -14,16 +14,17 @@ public enum SafetyLevel {
     /** No node is unexpectedly down, and a majority of the quorum remains caught up. */
     READY_FOR_REQUESTS,
     /**
-     * Every partition that accepts {@code acks=all} writes now continues to accept them. A partition that is already under min ISR does not
-     * block the stop, provided that it keeps a leader. This applies even if the partition has a replica on a node that is being stopped.
+     * Every partition that currently accepts {@code acks=all} writes must continue to accept them. A partition that is already under min
+     * ISR does not block the stop, provided that it keeps a leader. This applies even if the partition has a replica on a node that is
+     * being stopped.
      */
     HEALTHY_PARTITIONS_STAY_HEALTHY,
     /**
-     * In addition to the weaker levels, the nodes being stopped must not host a partition that is already under min ISR. Stopping another
-     * replica would delay the recovery of that partition. This level is the default.
+     * In addition to the requirements of the weaker levels, the nodes being stopped must not host a partition that is already under min
+     * ISR. Stopping another replica would delay the recovery of that partition. This level is the default.
      */
     ALL_PARTITIONS_STAY_HEALTHY,
-    /** In addition to the weaker levels, every replica in the cluster must be in sync. */
+    /** In addition to the requirements of the weaker levels, every replica in the cluster must be in sync. */
     FULLY_REPLICATED;
 
     /**

@@ -103,7 +103,7 @@ public final class UpgradeSurvey {
         return era;
     }
 
-    /** {@return the release of every node by node id, including unknown releases} */
+    /** {@return the release of every node by node id, including the nodes whose release is unknown} */
     public Map<Integer, DetectedVersion> versions() {
         return versions;
     }
@@ -130,7 +130,7 @@ public final class UpgradeSurvey {
         return statuses;
     }
 
-    /** {@return the host restrictions by node id; empty without a lifecycle} */
+    /** {@return the limits of each host by node id; empty without a lifecycle} */
     public Map<Integer, Observed<HostLimits>> hostLimits() {
         return hostLimits;
     }
@@ -143,11 +143,7 @@ public final class UpgradeSurvey {
         return installObstacles;
     }
 
-    /**
-     * Returns the clients that Kafka 4.0 no longer supports.
-     *
-     * @return by node id, one sentence for each client and request type
-     */
+    /** {@return the clients that Kafka 4.0 no longer supports, by node id} Each list has one sentence for each client and request type. */
     public Map<Integer, Observed<List<String>>> oldClients() {
         return oldClients;
     }
@@ -157,7 +153,7 @@ public final class UpgradeSurvey {
         return groups;
     }
 
-    /** {@return the transactions that have been open for too long; a sentence for each} */
+    /** {@return one sentence for each transaction that has been open for too long} */
     public Observed<List<String>> hangingTransactions() {
         return hangingTransactions;
     }
@@ -192,14 +188,14 @@ public final class UpgradeSurvey {
         return registeredControllers;
     }
 
-    /** {@return why the lifecycle cannot apply the request's config changes} */
+    /** {@return why the lifecycle cannot apply the config changes in the upgrade request} */
     public List<String> changeObstacles() {
         return changeObstacles;
     }
 
     /**
-     * {@return the config values from all sources, by broker id and key, in order of precedence. They are read only if the request changes
-     * settings}
+     * {@return the brokers' config values, by broker id and config key} Each list has the value from every config source, with the highest
+     * precedence first. The values are read only if the upgrade request changes settings.
      */
     public Map<Integer, Map<String, List<ConfigValue>>> brokerSettings() {
         return brokerSettings;
@@ -309,7 +305,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the restrictions of each host. If not set, hosts have no limits.
+         * Sets the limits of each host. If not set, hosts have no limits.
          *
          * @param byNode limits by node id
          * @return this builder
@@ -387,7 +383,8 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the controller broker of a ZooKeeper cluster, which restarts last. If not set, no broker is moved to the end.
+         * Sets the controller broker of a ZooKeeper cluster, which restarts last. If not set, no broker is moved to the end of the restart
+         * order.
          *
          * @param nodeId its node id
          * @return this builder
@@ -399,7 +396,7 @@ public final class UpgradeSurvey {
 
         /**
          * Sets the controllers that run with {@code zookeeper.metadata.migration.enable}. If not set, the survey reports this data as
-         * unavailable, and the preflight warns if the cluster could have an unfinished migration.
+         * unavailable, and the checks before the upgrade warn if the cluster could have an unfinished migration.
          *
          * @param section their node ids
          * @return this builder
@@ -421,7 +418,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets why the lifecycle cannot apply the request's config changes. If not set, no reason is known.
+         * Sets why the lifecycle cannot apply the config changes in the upgrade request. If not set, no reason is known.
          *
          * @param value the reasons
          * @return this builder
@@ -444,8 +441,9 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets how old the records of each topic are. If not set, the plan only warns of settings that could delete or reject records.
-         * Those settings are then checked when the plan is executed, before the first node is stopped.
+         * Sets how old the records of each topic are. If not set, the planner cannot tell whether a setting would delete or reject records,
+         * so it reports a warning instead of refusing the plan. Such settings are then checked when the plan is executed, before the first
+         * node is stopped.
          *
          * @param section for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out
          * @return this builder

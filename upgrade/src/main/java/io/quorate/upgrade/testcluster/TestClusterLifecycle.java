@@ -45,10 +45,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Stops, updates and starts the child processes of a {@link TestCluster}, to rehearse an upgrade; see docs/upgrades/rehearsal.md. Needs
- * {@code io.quorate:quorate-testkit} on the class path. Releases are fetched with the user's Maven settings when the upgrade is planned.
+ * Stops, updates and starts the child processes of a {@link TestCluster}, to rehearse an upgrade; see docs/upgrades/rehearsal.md.
+ * {@code io.quorate:quorate-testkit} must be on the class path. Releases are fetched with the user's Maven settings when the upgrade is
+ * planned.
  *
- * <p>Fencing tokens and saved settings are held in this object, so use the same instance for all runs on a cluster. Thread-safe.
+ * <p>Use the same instance for all upgrade runs on a cluster, because the instance keeps state in memory. That state consists of the node
+ * settings that are saved for a rollback, and the {@linkplain Fence fencing tokens} that lock out a superseded run. This class is
+ * thread-safe.
  */
 public final class TestClusterLifecycle implements BrokerLifecycle {
     private static final Pattern SNAPSHOT = Pattern.compile("(\\d{20})-\\d{10}\\.checkpoint");

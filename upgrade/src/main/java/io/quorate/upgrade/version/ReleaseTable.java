@@ -93,7 +93,7 @@ public final class ReleaseTable {
     /**
      * Returns the level of a metadata version.
      *
-     * @param name for example {@code 3.9-IV0}
+     * @param name the name of the metadata version, for example {@code 3.9-IV0}
      * @return the level, or empty if it is not in the table
      */
     public OptionalInt levelOf(String name) {
@@ -119,7 +119,7 @@ public final class ReleaseTable {
     /**
      * Identifies a node's release by the newest inter-broker protocol version that it supports.
      *
-     * @param protocol for example {@code 3.5-IV2}
+     * @param protocol the protocol version, for example {@code 3.5-IV2}
      * @return the minor release, or empty if none matches
      */
     public Optional<ReleaseLine> lineOfNewestProtocol(String protocol) {
@@ -130,12 +130,12 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns whether {@code metadata.version} can be lowered from one level to another. This requires that none of the levels being undone
-     * writes records that older releases cannot read.
+     * Returns whether {@code metadata.version} can be lowered from one level to another. The downgrade is impossible if any level above
+     * {@code to}, up to and including {@code from}, introduced metadata records that older releases cannot read.
      *
      * @param from the finalized level
      * @param to the lower level
-     * @return whether the downgrade is possible; {@code false} if any level being undone is not in the table
+     * @return whether the downgrade is possible; {@code false} if any level in that range is not in the table
      */
     public boolean canLowerMetadataVersion(int from, int to) {
         for (int level = from; level > to; level--) {
@@ -153,7 +153,7 @@ public final class ReleaseTable {
     }
 
     /**
-     * Returns the known issues of a release that apply regardless of the source release.
+     * Returns the known issues of a release that apply regardless of which release the cluster is upgraded from.
      *
      * @param version the release
      * @param era whether the cluster uses ZooKeeper or KRaft
@@ -213,7 +213,7 @@ public final class ReleaseTable {
         }
 
         /**
-         * Adds or replaces a feature level. A level that is not in the table is not finalized.
+         * Adds or replaces a feature level. An upgrade finalizes only the feature levels that are in the table.
          *
          * @param level the feature level
          * @return this builder

@@ -5,11 +5,7 @@ import java.util.List;
 
 /** Describes whether and how a cluster can be upgraded from one release to another. */
 public sealed interface UpgradePath {
-    /**
-     * Returns whether a single plan can reach the target now.
-     *
-     * @return {@code true} if the upgrade is direct, or the release is unchanged
-     */
+    /** {@return whether a single plan can reach the target now} This is true if the upgrade is direct, or the release is unchanged. */
     boolean isOpen();
 
     /** {@return the path as a human-readable sentence, including the workaround if there is one} */

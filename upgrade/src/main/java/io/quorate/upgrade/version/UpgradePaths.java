@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Determines whether a cluster can reach a release directly, through a bridge release, or not at all. Has no side effects. */
+/** Determines whether a cluster can reach a release directly, through a bridge release, or not at all. It has no side effects. */
 public final class UpgradePaths {
     private static final ReleaseLine OLDEST = new ReleaseLine(2, 1);
     private static final ReleaseLine LAST_WITH_ZOOKEEPER = new ReleaseLine(3, 9);
@@ -35,7 +35,7 @@ public final class UpgradePaths {
     }
 
     /**
-     * Finds the path.
+     * Finds the upgrade path from the cluster's current versions to a target release.
      *
      * @param from the cluster's current versions
      * @param to the target release

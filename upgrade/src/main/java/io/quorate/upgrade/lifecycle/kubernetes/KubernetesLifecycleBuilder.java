@@ -36,7 +36,7 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Adds a StatefulSet with {@code updateStrategy: OnDelete}. If no StatefulSet is added, {@link #build()} fails.
+     * Adds a StatefulSet, which must use {@code updateStrategy: OnDelete}. If no StatefulSet is added, {@link #build()} fails.
      *
      * @param name its name
      * @param firstNodeId the {@code node.id} of the first pod. The following pods have consecutive ids. The first pod has the ordinal
@@ -58,7 +58,7 @@ public final class KubernetesLifecycleBuilder {
      * manifests, {@code KubernetesManifests.statefulSets()} returns the ids.
      *
      * @param name its name
-     * @param nodeIds {@code node.id} of each pod, in the order of ordinals
+     * @param nodeIds the {@code node.id} of each pod, ordered by pod ordinal
      * @return this builder
      * @throws IllegalArgumentException if the list is empty, or another StatefulSet has one of the ids
      */
@@ -78,7 +78,7 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Sets the name of the container that runs Kafka. If not set, {@code kafka}.
+     * Sets the name of the container that runs Kafka. The default is {@code kafka}.
      *
      * @param name its name in the pod
      * @return this builder

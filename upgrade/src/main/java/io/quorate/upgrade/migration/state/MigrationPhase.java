@@ -5,7 +5,7 @@ package io.quorate.upgrade.migration.state;
 public enum MigrationPhase {
     /** The migration has not started. */
     ZOOKEEPER(0, "brokers use ZooKeeper, and no KRaft controller is running", "There is nothing to roll back."),
-    /** Controllers run and wait for the brokers. */
+    /** The KRaft controllers are running and waiting for the brokers. */
     CONTROLLERS_UP(
             1,
             "controllers are running and waiting for the brokers",
@@ -33,7 +33,7 @@ public enum MigrationPhase {
             "every broker runs in KRaft mode, and metadata is still written to ZooKeeper",
             "Every broker restarts in migration mode, then the rollback"
                     + " continues as in phase 3: two restarts per broker."),
-    /** ZooKeeper is not written to any more. */
+    /** The controllers no longer write metadata to ZooKeeper. */
     FINALIZED(6, "ZooKeeper is no longer used", "Not possible. Later metadata changes are not in ZooKeeper.");
 
     private final int number;
