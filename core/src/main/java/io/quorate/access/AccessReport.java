@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * All differences between a cluster's ACLs, quotas and SCRAM users and the declared policy.
+ * All differences between the declared policy and a cluster's ACLs, quotas and SCRAM users.
  *
  * @param state the observed state; a planned change is applied only if the state that it relies on has not changed
  * @param drifts all violations and informational drifts
@@ -36,7 +36,8 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
      * cluster are left out, regardless of mode and consents.
      *
      * @param mode the allowed changes
-     * @param consents the accepted risks, by subject; they take effect only in modes {@link Mode#RECONCILE} and {@link Mode#REASSIGN}
+     * @param consents the accepted risks, each for one principal or quota entity; they take effect only in modes {@link Mode#RECONCILE} and
+     *     {@link Mode#REASSIGN}
      * @param caller the principal that will apply the changes
      * @return the steps, and the violations that are not fixed, with the reasons
      */
@@ -44,7 +45,7 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
         return AccessPlanning.plan(this, mode, consents, caller);
     }
 
-    /** {@return a human-readable report: each subject, followed by its drifts and their remedies} */
+    /** {@return a human-readable report that lists each principal or quota entity, followed by its drifts and their remedies} */
     public String describe() {
         if (drifts.isEmpty() && state.access().equals(AccessBackup.notAsked())) {
             return "No ACLs, quotas or users are declared for cluster " + state.clusterId() + ".";

@@ -74,7 +74,8 @@ public enum AccessRole {
     },
     /**
      * Runs Kafka Streams with this {@code application.id}, with either group protocol. The role covers the application's group, its
-     * internal topics and its transactions. Its input and output topics need {@link #READ_TOPICS} and {@link #WRITE_TOPICS}.
+     * internal topics and its transactions. The application also needs {@link #READ_TOPICS} on its input topics and {@link #WRITE_TOPICS}
+     * on its output topics.
      */
     STREAMS("streams") {
         @Override
@@ -85,8 +86,8 @@ public enum AccessRole {
         }
     },
     /**
-     * Runs Kafka Connect workers with this {@code group.id}: covers the worker group, sink connector groups and source connector
-     * transactions. The config, offset and status topics need {@link #READ_TOPICS} and {@link #WRITE_TOPICS}.
+     * Runs Kafka Connect workers with this {@code group.id}. The role covers the worker group, sink connector groups and source connector
+     * transactions. The workers also need {@link #READ_TOPICS} and {@link #WRITE_TOPICS} on the config, offset and status topics.
      */
     CONNECT("connect") {
         @Override
@@ -97,7 +98,7 @@ public enum AccessRole {
             needs.on(ResourceType.TRANSACTIONAL_ID, name + "-*", WRITE);
         }
     },
-    /** Describes the cluster and topics with their configs, and groups; see also {@link #INSPECT}. Accepts only the name {@code *}. */
+    /** Describes the cluster, topics, their configs, and groups; see also {@link #INSPECT}. Accepts only the name {@code *}. */
     MONITOR("monitor") {
         @Override
         void add(Needs needs, String name) {
@@ -114,9 +115,9 @@ public enum AccessRole {
         }
     },
     /**
-     * Describes everything but records. The role includes {@link #MONITOR}, and adds group configs and transactional ids. It is enough for
-     * a complete backup. Kafka reports the producers of an open transaction only to a principal that also has {@link #READ_TOPICS}. Accepts
-     * only the name {@code *}.
+     * Describes all resources, but does not read records. The role includes {@link #MONITOR}, and adds group configs and transactional ids.
+     * It is enough for a complete backup. Kafka reports the producers of an open transaction only to a principal that also has
+     * {@link #READ_TOPICS}. Accepts only the name {@code *}.
      */
     INSPECT("inspect") {
         @Override

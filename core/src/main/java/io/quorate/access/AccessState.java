@@ -16,13 +16,13 @@ import org.apache.kafka.common.acl.AclBinding;
  */
 public record AccessState(String clusterId, AccessBackup access, WithoutAcls withoutAcls) {
     /**
-     * Compares individual ACLs with the cluster's, using the same risk rules as policies. Makes no calls to the cluster.
+     * Compares individual ACLs with the cluster's ACLs. Risks are assessed as they are for a policy. Makes no calls to the cluster.
      *
      * @param present the ACLs that should exist
-     * @param absent the ACLs that should not
+     * @param absent the ACLs that should not exist
      * @param features the cluster's finalized features, which determine whether a host may be a CIDR range
      * @return a drift for each ACL to add or remove, and for each ALLOW that an existing DENY cancels
-     * @throws IllegalArgumentException if an ACL that should exist could never match
+     * @throws IllegalArgumentException if an ACL that should exist could never match a request
      */
     public AccessReport compareAcls(
             Collection<AclBinding> present, Collection<AclBinding> absent, Observed<ClusterFeatures> features) {
@@ -34,9 +34,9 @@ public record AccessState(String clusterId, AccessBackup access, WithoutAcls wit
         /** Only super users may use resources that have no ACL. This is Kafka's default. */
         DENIED,
         /**
-         * Resources that have no ACL may be open to everyone. Quorate assumes so if the property is set at all, because brokers do not
-         * expose its value, or if broker configs could not be read. If such resources are open, the first ACL on a resource revokes access
-         * for all other principals.
+         * Resources that have no ACL may be open to everyone. Quorate assumes that they are open if {@code allow.everyone.if.no.acl.found}
+         * is set to any value, because brokers do not expose the value. It assumes the same if the broker configs could not be read. If
+         * such resources are open, the first ACL on a resource revokes access for all other principals.
          */
         PERHAPS_ALLOWED
     }

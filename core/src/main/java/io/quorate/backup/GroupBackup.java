@@ -67,7 +67,7 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
         return GroupState.parse(phase.toString());
     }
 
-    /** {@return only the committed offsets, by partition, for example for {@link io.quorate.group.ResetTarget#fromBackup}} */
+    /** {@return only the committed offsets, by partition} They can be used with {@link io.quorate.group.ResetTarget#fromBackup}. */
     public Observed<Map<TopicPartition, CommittedOffset>> commits() {
         return Sections.map(offsets, all -> Sections.values(all, ByPartition.ORDER, OffsetBackup::commit));
     }

@@ -22,14 +22,13 @@ import org.jspecify.annotations.Nullable;
  * The settings of a client, each with its reason. They combine a preset with the caller's own settings. Get an instance from
  * {@link ProducerPreset}, {@link ConsumerPreset}, {@link AdminPreset} or {@link StreamsPreset}.
  *
- * <p>A preset adjusts its settings to the documented limits of Azure Event Hubs and of Amazon MSK with IAM.
- *
  * <p>Immutable. Secrets are never shown by {@link #explain()}, {@link #toString()} or the {@code toString} of {@link #asMap()}.
  *
- * <p>For Event Hubs, {@code connections.max.idle.ms} and {@code metadata.max.age.ms} are 180000. Producers get
- * {@code request.timeout.ms=30000}, {@code max.request.size=1000000}, no compression, and a delivery timeout of at least 60 s. Consumers
- * get {@code request.timeout.ms=60000}. For MSK with IAM, which limits new connections per second, the reconnect backoff is 1 to 2 s. For
- * MSK Serverless (a bootstrap host with {@code kafka-serverless}), Streams does not set {@code topic.min.insync.replicas}. The caller's own
+ * <p>A preset adjusts its settings to the documented limits of Azure Event Hubs and of Amazon MSK with IAM. For Event Hubs,
+ * {@code connections.max.idle.ms} and {@code metadata.max.age.ms} are 180000. Producers get {@code request.timeout.ms=30000},
+ * {@code max.request.size=1000000}, no compression, and a delivery timeout of at least 60 s. Consumers get
+ * {@code request.timeout.ms=60000}. For MSK with IAM, which limits new connections per second, the reconnect backoff is 1 to 2 s. For MSK
+ * Serverless (a bootstrap host with {@code kafka-serverless}), Streams does not set {@code topic.min.insync.replicas}. The caller's own
  * settings override these values.
  *
  * <p>Event Hubs is recognised by a bootstrap host in one of Azure's {@code servicebus} domains, and IAM is recognised by the mechanism
@@ -81,9 +80,8 @@ public final class ClientConfig {
     }
 
     /**
-     * Returns the keys of the preset that were left out because the kafka-clients on the class path do not know them.
-     *
-     * @return the keys; empty with the kafka-clients version that Quorate targets
+     * {@return the preset's keys that were left out because the kafka-clients version on the class path does not know them} The list is
+     * empty with the kafka-clients version that Quorate targets.
      */
     public List<String> leftOut() {
         return leftOut;
@@ -97,10 +95,9 @@ public final class ClientConfig {
     }
 
     /**
-     * Returns the settings under the keys of Spring Boot, such as {@code spring.kafka.producer.properties.acks}. Each secret is replaced by
-     * a placeholder for an environment variable, such as {@code ${SASL_JAAS_CONFIG}}, to be set where the application runs.
-     *
-     * @return keys and values, in alphabetical order
+     * {@return the settings as Spring Boot properties, such as {@code spring.kafka.producer.properties.acks}, in alphabetical order} Each
+     * secret is replaced by a placeholder for an environment variable, such as {@code ${SASL_JAAS_CONFIG}}, to be set where the application
+     * runs.
      */
     public Map<String, String> springProperties() {
         Map<String, String> map = new TreeMap<>();
@@ -114,7 +111,8 @@ public final class ClientConfig {
     }
 
     /**
-     * {@return a table of the settings with Kafka's defaults, reasons and sources, and the audit report} The text ends with a line break.
+     * {@return a table of the settings, followed by the audit report} For each setting, the table gives Kafka's default, the reason and the
+     * source. The text ends with a line break.
      */
     public String explain() {
         TextTable table = new TextTable("setting", "value", "default", "why", "source");
@@ -179,9 +177,9 @@ public final class ClientConfig {
         }
 
         /**
-         * Sets a config, which overrides the preset and is audited. If not set, the preset's value applies.
+         * Sets a config, overriding the preset's value. The new value is included in the audit.
          *
-         * @param key Kafka's key
+         * @param key the Kafka config name
          * @param value its value
          * @return this builder
          * @throws IllegalStateException if the key was set to another value before
@@ -210,7 +208,7 @@ public final class ClientConfig {
         }
 
         /**
-         * Sets the kind of network between the client and the brokers. If not set, {@link ClientNetwork#DATA_CENTER}.
+         * Sets the kind of network between the client and the brokers. The default is {@link ClientNetwork#DATA_CENTER}.
          *
          * @param between the kind of network
          * @return this builder

@@ -11,7 +11,7 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 /**
  * The encryption and authentication settings of a client. TLS with hostname verification is enabled unless {@link #withoutTls()} is called.
  *
- * <p>Secrets are taken and kept as Kafka's {@link Password}, which masks its value. Immutable and thread-safe.
+ * <p>Secrets are passed in and stored as Kafka's {@link Password}, which masks its value. Immutable and thread-safe.
  *
  * <p>For MSK with IAM, call {@code sasl} with {@code AWS_MSK_IAM} and the JAAS text {@code software.amazon.msk.auth.iam.IAMLoginModule
  * required;}, and set {@code IAMClientCallbackHandler} from {@code software.amazon.msk:aws-msk-iam-auth} as the client callback handler.
@@ -81,7 +81,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Authenticates with PLAIN: the brokers get the password itself.
+     * Authenticates with SASL/PLAIN, which sends the password to the brokers.
      *
      * @param user the user
      * @param password the password
@@ -189,7 +189,7 @@ public final class ClientSecurity {
     /**
      * Trusts these certificates and no others.
      *
-     * @param trustStore certificates
+     * @param trustStore the certificates to trust
      * @return a copy with the trust store
      * @throws IllegalArgumentException if the store has only a private key, or TLS was turned off
      */
@@ -201,8 +201,8 @@ public final class ClientSecurity {
     }
 
     /**
-     * Disables TLS, so all traffic is sent in clear text, including the password with PLAIN. Intended for tests and for networks that
-     * provide their own encryption.
+     * Disables TLS, so all traffic is sent in clear text, including the password if the mechanism is PLAIN. Intended for tests and for
+     * networks that provide their own encryption.
      *
      * @return the settings without TLS
      * @throws IllegalStateException if these settings do not use SASL

@@ -24,7 +24,7 @@ public final class StreamsPreset {
      * processed twice.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param applicationId the name of the application, its group and its internal topics
+     * @param applicationId the {@code application.id}, which is also the group id and the prefix of the internal topics
      * @param clientId the name of this instance in quotas, logs and metrics
      * @param stateDirectory a directory on a persistent disk
      * @return a builder with the settings of the preset, which you can override
@@ -42,7 +42,7 @@ public final class StreamsPreset {
      * Returns exactly-once settings that tolerate the loss of a broker or an instance.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param applicationId the name of the application, its group and its internal topics
+     * @param applicationId the {@code application.id}, which is also the group id and the prefix of the internal topics
      * @param clientId the name of this instance in quotas, logs and metrics
      * @param stateDirectory a directory on a persistent disk
      * @return a builder with the settings of the preset, which you can override

@@ -8,10 +8,10 @@ public final class Bytes {
     private Bytes() {}
 
     /**
-     * Returns an amount in its largest useful unit.
+     * Formats a byte count in the largest binary unit in which the value is at least 1.
      *
-     * @param bytes 0 or more
-     * @return for example {@code 1.5 GiB}
+     * @param bytes the number of bytes, 0 or more
+     * @return the formatted size, for example {@code 1.5 GiB}
      */
     public static String describe(long bytes) {
         return Text.bytes(bytes, value -> 1);

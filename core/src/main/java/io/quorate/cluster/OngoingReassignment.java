@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
  * A partition that is being reassigned right now.
  *
  * @param partition the partition
- * @param replicas all replicas it has while it is reassigned, old and new, in order
+ * @param replicas all replicas of the partition during the reassignment, both old and new, in order
  * @param adding the replicas being added
  * @param removing the replicas being removed
  */

@@ -4,8 +4,8 @@ package io.quorate.cluster;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A running controller that cannot vote because its voter entry refers to a metadata directory that it no longer has: its disk was replaced
- * or reformatted. A voter is identified by both node id and directory id (KIP-853).
+ * A running controller that cannot vote because its voter entry refers to a metadata directory that no longer exists: the controller's disk
+ * was replaced or reformatted. A voter is identified by both node id and directory id (KIP-853).
  *
  * @param nodeId the controller
  * @param votingDirectoryId the id of the lost directory, which is still in the voter set
@@ -13,10 +13,8 @@ import org.apache.kafka.common.Uuid;
  */
 public record ReplacedVoter(int nodeId, Uuid votingDirectoryId, Uuid currentDirectoryId) {
     /**
-     * Returns a human-readable description of the problem.
-     *
-     * @return for example {@code controller 2 is running but is not a voter: the registered voter has metadata directory X, which the node
-     *     no longer has}
+     * {@return a human-readable description of the problem} An example is {@code controller 2 is running but is not a voter: the registered
+     * voter has metadata directory X, which the node no longer has}.
      */
     public String describe() {
         return "controller " + nodeId + " is running but is not a voter: the registered voter has metadata directory "
@@ -24,9 +22,8 @@ public record ReplacedVoter(int nodeId, Uuid votingDirectoryId, Uuid currentDire
     }
 
     /**
-     * Returns how to make the controller a voter again. The old voter is removed first, because Kafka rejects a duplicate node id.
-     *
-     * @return two Kafka CLI commands, equivalent to {@code Admin.removeRaftVoter} and {@code Admin.addRaftVoter}
+     * {@return two Kafka CLI commands that make the controller a voter again} The commands are equivalent to {@code Admin.removeRaftVoter}
+     * and {@code Admin.addRaftVoter}. The old voter is removed first, because Kafka rejects a duplicate node id.
      */
     public String remedy() {
         return "Remove the old voter (kafka-metadata-quorum.sh --bootstrap-controller ... remove-controller --controller-id "

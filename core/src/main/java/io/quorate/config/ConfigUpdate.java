@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/** The configs to set on and remove from one resource. Immutable: each method returns a new update. {@code toString()} omits values. */
+/** A set of config changes for one resource. Immutable: each method returns a new update. {@code toString()} omits values. */
 public final class ConfigUpdate {
     private final ConfigResource resource;
     private final Map<String, Optional<String>> edits;
@@ -33,7 +33,7 @@ public final class ConfigUpdate {
     /**
      * Returns an empty update for a resource.
      *
-     * @param resource for example {@link Configs#cluster()}
+     * @param resource the resource to change, for example {@link Configs#cluster()}
      * @return the update
      * @throws IllegalArgumentException if the resource has no valid name
      */
@@ -55,8 +55,8 @@ public final class ConfigUpdate {
 
     /**
      * Sets a config that brokers do not describe, such as a plug-in's config. The key's spelling is not checked, and the value is treated
-     * as sensitive. If Quorate does not know the key, you accept the risk of the change by calling this method. If Quorate knows the key,
-     * you must still accept the risks of the change by passing them to {@link Configs#apply}.
+     * as sensitive. Quorate treats any change to an unknown config as risky, and calling this method accepts that assumed risk. The risks
+     * of a config that Quorate knows must still be accepted by passing them to {@link Configs#apply}.
      *
      * @param key the key
      * @param value the value

@@ -11,9 +11,10 @@ import java.util.List;
  * Health findings about brokers.
  *
  * <p>The health check distinguishes a controlled shutdown from a crash by the time at which the broker last fetched the metadata log. A
- * monitor recognizes a controlled shutdown only if it polls within half of {@code broker.session.timeout.ms} after the shutdown. A
- * restarting broker is still reported as missing. With ZooKeeper, and before Kafka 4.0, a broker that is down is reported as "not
- * registered".
+ * monitor recognizes a controlled shutdown only if it polls within half of {@code broker.session.timeout.ms} after the shutdown.
+ *
+ * <p>A restarting broker is still reported as missing. If the cluster uses ZooKeeper or is older than Kafka 4.0, a broker that is down is
+ * reported as "not registered".
  */
 public sealed interface BrokerFinding extends HealthFinding {
     /**
@@ -51,7 +52,7 @@ public sealed interface BrokerFinding extends HealthFinding {
      * Expected brokers are offline.
      *
      * @param brokers the missing brokers, ordered by node id
-     * @param tolerated how many may be down before the finding is critical
+     * @param tolerated how many brokers may be down before the finding is critical
      */
     record BrokersMissing(List<Missing> brokers, int tolerated) implements BrokerFinding {
         /** Copies the brokers. */

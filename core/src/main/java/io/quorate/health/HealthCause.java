@@ -33,7 +33,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
         return effects.stream().map(HealthFinding::status).reduce(finding.status(), HealthStatus::worse);
     }
 
-    /** {@return the message of the finding, followed by those of any more severe effects} */
+    /** {@return the message of the finding, followed by the messages of any effects that are more severe than the finding} */
     public String what() {
         return Stream.concat(
                         Stream.of(finding),

@@ -125,7 +125,7 @@ public sealed interface SightFinding extends HealthFinding {
      * topic are in sync.
      *
      * @param gaps the unavailable state
-     * @param severity a warning if the health status depends on any of the unavailable state
+     * @param severity the severity of the finding, which is a warning if the health status depends on any of the unavailable state
      */
     record NotVisible(List<Gap> gaps, HealthSeverity severity) implements SightFinding {
         /** Copies the gaps. */

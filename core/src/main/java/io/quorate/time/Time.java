@@ -19,7 +19,7 @@ public interface Time {
     /**
      * Sleeps for the given duration.
      *
-     * @param duration the time to sleep; returns immediately if zero or negative
+     * @param duration the time to sleep; if it is zero or negative, the method returns immediately
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     void sleep(Duration duration) throws InterruptedException;

@@ -90,7 +90,7 @@ public final class TopicPolicy {
      * Returns whether the policy applies to a topic.
      *
      * @param topic the name
-     * @return {@code true} if the name is equal or matches the pattern
+     * @return {@code true} if the name equals the policy's topic name or matches its pattern
      */
     public boolean appliesTo(String topic) {
         return names.contains(topic);
@@ -116,7 +116,7 @@ public final class TopicPolicy {
         return replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor);
     }
 
-    /** {@return the declared configs by Kafka's names, including {@code min.insync.replicas}} */
+    /** {@return the declared configs, keyed by Kafka config name, including {@code min.insync.replicas}} */
     public Map<String, String> configs() {
         return configs;
     }
@@ -127,7 +127,10 @@ public final class TopicPolicy {
                 || configs.getOrDefault("cleanup.policy", "").contains("compact");
     }
 
-    /** {@return whether undeclared configs are violations, and every violation fails a start-up check} */
+    /**
+     * {@return whether the policy is exact} An exact policy reports each undeclared config override as a violation, and makes every
+     * violation fail an application's start-up check.
+     */
     public boolean isExact() {
         return traits.contains(Trait.EXACT);
     }
@@ -208,7 +211,7 @@ public final class TopicPolicy {
          * Sets the exact partition count. If no count is set, any count is accepted, and the topic is created only if it is
          * {@linkplain #coPartitionedWith co-partitioned}.
          *
-         * @param count the partition count; at least 1
+         * @param count the partition count; must be at least 1
          * @return this builder
          */
         public Builder partitions(int count) {
@@ -218,8 +221,8 @@ public final class TopicPolicy {
         /**
          * Sets a range of allowed partition counts.
          *
-         * @param minimum at least 1; a new topic gets this count
-         * @param maximum {@link Integer#MAX_VALUE} for no limit
+         * @param minimum the lowest allowed count, which is also the count of a new topic; must be at least 1
+         * @param maximum the highest allowed count, or {@link Integer#MAX_VALUE} for no limit
          * @return this builder
          */
         public Builder partitionsBetween(int minimum, int maximum) {
@@ -230,7 +233,7 @@ public final class TopicPolicy {
         /**
          * Sets the replication factor. By default, any replication factor is accepted, and Quorate chooses one for a new topic.
          *
-         * @param replicas the number of replicas; at least 1
+         * @param replicas the number of replicas; must be at least 1
          * @return this builder
          * @throws IllegalArgumentException if it is less than 1
          */
@@ -245,7 +248,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Gives a new topic the cluster's default replication factor. An existing topic may have any replication factor. Needs Kafka 2.4.
+         * Gives a new topic the cluster's default replication factor. An existing topic may have any replication factor. Needs Kafka 2.4 or
+         * later.
          *
          * @return this builder
          */
@@ -256,7 +260,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Requires the same partition count as another topic, which a join by key needs. A new topic gets that topic's count.
+         * Requires this topic to have the same partition count as another topic. Equal counts are needed to join two topics by key. If this
+         * topic has to be created, it gets the other topic's count.
          *
          * @param topic the other topic, which need not be declared
          * @return this builder
@@ -270,7 +275,7 @@ public final class TopicPolicy {
         /**
          * Sets {@code min.insync.replicas}. If not set, it is not checked.
          *
-         * @param replicas the number of replicas; at least 1
+         * @param replicas the number of replicas; must be at least 1
          * @return this builder
          */
         public Builder minInSyncReplicas(int replicas) {
@@ -348,7 +353,7 @@ public final class TopicPolicy {
         /**
          * Sets {@code compression.type} by name. Prefer {@link #compression(Compression)}.
          *
-         * @param codec for example {@code producer}, {@code lz4} or {@code zstd}
+         * @param codec the codec name, for example {@code producer}, {@code lz4} or {@code zstd}
          * @return this builder
          */
         public Builder compression(String codec) {
@@ -358,8 +363,8 @@ public final class TopicPolicy {
         /**
          * Sets any topic config. Configs that are not declared are not checked.
          *
-         * @param key Kafka's name of the config
-         * @param value in Kafka's format
+         * @param key the Kafka config name
+         * @param value the value, in Kafka's format
          * @return this builder
          * @throws IllegalArgumentException if the key already has a different value, or the value has the wrong type
          */
@@ -377,8 +382,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Declares that the order of records with the same key matters, so adding partitions has the risk {@link Risk#DATA_LOSS}. Compacted
-         * topics always count as keyed.
+         * Declares that the order of records with the same key matters, so adding partitions carries the risk {@link Risk#DATA_LOSS}.
+         * Compacted topics always count as keyed.
          *
          * @return this builder
          */
@@ -423,7 +428,7 @@ public final class TopicPolicy {
         /**
          * Sets the contact for the topic.
          *
-         * @param note shown in reports
+         * @param note the contact details, which are shown in reports
          * @return this builder
          */
         public Builder owner(String note) {

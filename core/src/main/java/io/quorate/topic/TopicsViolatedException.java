@@ -4,7 +4,7 @@ package io.quorate.topic;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.text.Reasons;
 
-/** Topics are not as declared, so the application should not start. The message lists every violation with its remedy. */
+/** Thrown if topics are not as declared, so the application should not start. The message lists every violation with its remedy. */
 public final class TopicsViolatedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

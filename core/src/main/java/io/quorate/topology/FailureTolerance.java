@@ -14,8 +14,9 @@ import java.util.TreeSet;
 
 /**
  * The failures that a cluster tolerates. Results assume the worst combination of failed nodes, and describe the partition that is affected
- * most. A topic with enough partitions will have a partition with replicas on exactly those nodes. The calculation assumes that topics use
- * the topology's defaults, and that Kafka spreads replicas over racks as evenly as the rack sizes allow.
+ * most. This worst case is realistic, because a topic with enough partitions will have a partition with replicas on exactly the failed
+ * nodes. The calculation assumes that topics use the topology's defaults, and that Kafka spreads replicas over racks as evenly as the rack
+ * sizes allow.
  *
  * <ol>
  *   <li>Writes with {@code acks=all} continue while each partition keeps {@code min.insync.replicas} of its replicas. If a broker is lost,
@@ -125,7 +126,7 @@ public final class FailureTolerance {
                 .count();
     }
 
-    /** {@return the outcomes of losing 1 to 3 brokers, 1 and 2 dedicated controllers, and one rack, in that order} */
+    /** {@return the outcomes of losing 1 to 3 brokers, 1 or 2 dedicated controllers, and one rack, in that order} */
     public Map<Losses, Outcome> rows() {
         Map<Losses, Outcome> rows = new LinkedHashMap<>();
         int brokers = topology.brokers().size();
@@ -147,9 +148,7 @@ public final class FailureTolerance {
         return most(count -> after(Losses.brokers(count)).writes() == Outcome.Writes.ACCEPTED);
     }
 
-    /**
-     * {@return how many brokers may be lost with their disks without losing acknowledged records, even if the ISR had shrunk; 0 or more}
-     */
+    /** {@return how many brokers can lose their disks without the loss of acknowledged records, even if the ISR had shrunk; 0 or more} */
     public int brokersForData() {
         return most(count -> after(Losses.brokers(count)).data() == DataSafety.SAFE);
     }

@@ -30,7 +30,7 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
      * @param subject the affected resource, such as {@code broker 3}
      * @param declared the declared value
      * @param live the observed value
-     * @param source the config source, for configs
+     * @param source the source of the observed value, if the difference concerns a config
      */
     public record Difference(
             Kind kind, String subject, String declared, String live, Optional<ConfigValue.Source> source)

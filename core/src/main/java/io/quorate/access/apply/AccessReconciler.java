@@ -54,12 +54,16 @@ import org.slf4j.LoggerFactory;
  * planned from has changed, or if it would lock the caller out of the cluster.
  *
  * <p>Reading needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster; changes need {@code ALTER} and {@code ALTER_CONFIGS}.
- * Kafka 2.7 is needed for users (KIP-554), 2.6 for quotas (KIP-546). Thread-safe. The caller owns {@code Admin} and closes it.
+ * SCRAM users need Kafka 2.7 or later (KIP-554), and quotas need Kafka 2.6 or later (KIP-546).
  *
- * <p>A declared ACL is created even if an undeclared wildcard covers it, and implied operations are not reported as differences. A resource
- * without ACLs may be open to everyone, so its first ACL can lock other principals out. A planned ACL can become the first ACL on such a
- * resource if other ACLs are deleted after planning. The step is then refused as stale, unless you consented to {@code AVAILABILITY} for
- * the ACL's principal.
+ * <p>Thread-safe. The caller owns {@code Admin} and closes it.
+ *
+ * <p>A declared ACL is created even if an undeclared wildcard ACL covers it. An operation is not reported as a difference if another
+ * granted operation implies it. For example, {@code READ} implies {@code DESCRIBE}.
+ *
+ * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. A planned ACL can become the first
+ * ACL on such a resource if other ACLs are deleted after planning. The step is then refused as stale, unless you consented to
+ * {@code AVAILABILITY} for the ACL's principal.
  *
  * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the version is lower
  * or unreadable, the ACL is not created, and steps that rely on it are not applied. When ACLs are compared, a CIDR range is assumed to
@@ -67,9 +71,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>For each quota key, a client gets the value of the first of these entities that sets the key: user and client id; user and default
  * client id; user; default user and client id; default user and default client id; default user; client id; default client id. An IP
- * address without a quota gets the default IP quota. A step tightens a quota if some client then gets a lower value, or shares its quota
- * with more clients. Removing a quota can also tighten a client's effective quota. A custom {@code client.quota.callback.class} is not
- * considered.
+ * address without a quota gets the default IP quota. The reconciler tightens a quota only with your consent. A step tightens a quota if it
+ * leaves any client with a lower value, or makes a client share its quota with more clients. Removing a quota can also have this effect. A
+ * custom {@code client.quota.callback.class} is not considered.
  */
 public final class AccessReconciler {
     private static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
@@ -90,8 +94,8 @@ public final class AccessReconciler {
     }
 
     /**
-     * Returns a reconciler with a call timeout of 10 s. The caller is unknown, so the reconciler refuses changes that would lock any
-     * principal out of the cluster; see {@link #as}.
+     * Returns a reconciler with a call timeout of 10 s. The reconciler does not know which principal the client logs in as, so it refuses
+     * changes that would lock any principal out of the cluster. Use {@link #as} to specify the principal.
      *
      * @param admin a client of the cluster; the caller closes it
      * @return the reconciler
@@ -210,7 +214,7 @@ public final class AccessReconciler {
      * @param changes the planned changes
      * @return the result of each step, in order
      * @throws ClusterObservationException if no broker responds
-     * @throws IllegalArgumentException if they were planned for another cluster
+     * @throws IllegalArgumentException if the changes were planned for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      * @deprecated the result omits the violations that the plan does not fix; use {@link #applyPlan}
      */
@@ -249,8 +253,8 @@ public final class AccessReconciler {
      * Applies changes that were planned earlier, and waits at most 10 s until brokers report them.
      *
      * @param changes the plan
-     * @return a success if every step was done and the plan left no violation out
-     * @throws IllegalArgumentException if it was planned for another cluster
+     * @return a result that is successful if every step was applied and the plan covers every violation
+     * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(AccessChanges changes) {
         return summary(changes, apply(changes));

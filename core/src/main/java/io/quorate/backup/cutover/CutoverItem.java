@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The result of one rule. */
+/** The result of checking one {@link CutoverRule}. */
 public sealed interface CutoverItem extends Finding {
     /** {@return the rule} */
     CutoverRule rule();

@@ -17,7 +17,7 @@ public enum CutoverRule {
     CONFIGS_EQUAL("topics have the same configs", Consequence.BEHAVIOUR_CHANGES),
     /** ACLs match on both clusters. */
     ACLS_EQUAL("ACLs are the same", Consequence.CLIENTS_REFUSED),
-    /** Clients have the same quotas. */
+    /** Client quotas match on both clusters. */
     QUOTAS_EQUAL("quotas are the same", Consequence.BEHAVIOUR_CHANGES),
     /** Every source group has committed offsets on the target, and they are in range. */
     GROUPS_PRESENT("groups have committed offsets at the target", Consequence.RECORDS_LOST),
@@ -30,7 +30,7 @@ public enum CutoverRule {
     /** The source's committed offsets are backed up for a rollback. */
     ROLLBACK_SAVED("the offsets of the source are saved", Consequence.NO_WAY_BACK);
 
-    /** The consequence of cutting over despite a violated rule, most severe first. */
+    /** The consequence of cutting over despite a violated rule. The constants are ordered from most to least severe. */
     public enum Consequence {
         /** Consumers skip records, or records are missing from the target. */
         RECORDS_LOST,

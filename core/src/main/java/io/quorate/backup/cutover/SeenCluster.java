@@ -42,9 +42,9 @@ public final class SeenCluster {
     }
 
     /**
-     * {@return a builder with the given cluster state, and all other sections unavailable}
+     * {@return a builder with the given cluster state, in which all other data is marked as unavailable}
      *
-     * @param state brokers, topics, topic configs
+     * @param state the brokers, topics and topic configs
      */
     public static Builder builder(ClusterState state) {
         return new Builder(state);
@@ -120,7 +120,7 @@ public final class SeenCluster {
         }
 
         /**
-         * Sets the logs. If not set, they are unavailable.
+         * Sets the logs. If not set, they are marked as unavailable.
          *
          * @param seen the logs
          * @return this builder
@@ -131,7 +131,7 @@ public final class SeenCluster {
         }
 
         /**
-         * Sets the consumer groups. If not set, the section is unavailable.
+         * Sets the consumer groups. If not set, they are marked as unavailable.
          *
          * @param section the groups by id
          * @return this builder
@@ -142,7 +142,7 @@ public final class SeenCluster {
         }
 
         /**
-         * Sets the groups with their members. If not set, the section is unavailable.
+         * Sets the groups with their members. If not set, they are marked as unavailable.
          *
          * @param section the groups by id
          * @return this builder
@@ -153,7 +153,7 @@ public final class SeenCluster {
         }
 
         /**
-         * Sets the records that groups read next. If not set, the section is unavailable.
+         * Sets the records that groups read next. If not set, they are marked as unavailable.
          *
          * @param section the records by committed position
          * @return this builder
@@ -164,7 +164,7 @@ public final class SeenCluster {
         }
 
         /**
-         * Sets the ACLs. If not set, the section is unavailable.
+         * Sets the ACLs. If not set, they are marked as unavailable.
          *
          * @param section the ACLs
          * @return this builder
@@ -175,7 +175,7 @@ public final class SeenCluster {
         }
 
         /**
-         * Sets the quotas. If not set, the section is unavailable.
+         * Sets the quotas. If not set, they are marked as unavailable.
          *
          * @param section the quotas
          * @return this builder
@@ -185,7 +185,7 @@ public final class SeenCluster {
             return this;
         }
 
-        /** {@return the cluster} */
+        /** {@return the snapshot} */
         public SeenCluster build() {
             return new SeenCluster(this);
         }

@@ -30,8 +30,8 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     }
 
     /**
-     * {@return whether every planned write was applied or was already in effect} Steps that were refused during planning do not affect this
-     * result. They are listed in {@link RestorePlan#steps()}.
+     * {@return whether every planned write was applied or was already in effect} Steps that were refused during planning do not affect the
+     * return value. They are listed in {@link RestorePlan#steps()}.
      */
     public boolean isComplete() {
         return outdated.isEmpty() && steps.stream().allMatch(StepResult::isSuccess);
@@ -48,7 +48,10 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
         }
     }
 
-    /** {@return a human-readable list of the steps and any reasons why the plan is stale; many similar entries share a line} */
+    /**
+     * {@return a human-readable list of the steps and any reasons why the plan is stale} If there are many similar entries, they are
+     * combined into one line.
+     */
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();

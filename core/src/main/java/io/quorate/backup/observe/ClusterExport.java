@@ -39,11 +39,13 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
- * listings, so the export probes a nonexistent name to detect whether topics or groups may be hidden. For a complete backup, a principal
- * needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
+ * listings. To detect whether any may be hidden, the export checks whether it is authorized to describe a name that does not exist. For a
+ * complete backup, a principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
  *
  * <p>Each call has its own timeout. Topics, groups and configs are requested in batches of at most 200, and partitions in batches of at
- * most 1000. Thread-safe. The caller owns {@code Admin} and closes it.
+ * most 1000.
+ *
+ * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class ClusterExport {
 
@@ -222,7 +224,7 @@ public final class ClusterExport {
          * Sets the time limit for looking up the record timestamps at committed offsets. Timestamps that are not found in time are listed
          * in {@link ClusterBackup#gaps()}. Default: 1 minute.
          *
-         * @param patience the time limit; zero omits timestamps and log ranges
+         * @param patience the time limit; if it is zero, the backup omits the timestamps and the partitions' offset ranges
          * @return this builder
          * @throws IllegalArgumentException if it is negative
          */

@@ -15,7 +15,7 @@ import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** Internal, public only for another package of Quorate: reads ACLs, quotas and SCRAM users in their backup representation. */
+/** Reads ACLs, quotas and SCRAM users in backup form. This class is internal; it is public only for use by another Quorate package. */
 public final class SeenAccess {
     private SeenAccess() {}
 

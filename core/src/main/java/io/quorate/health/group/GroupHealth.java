@@ -37,7 +37,7 @@ public record GroupHealth(
     }
 
     /**
-     * {@return the verdict as a JSON object with {@code groupId}, {@code status}, {@code reason}, {@code lag}, {@code maxLag},
+     * {@return the group's health as a JSON object with {@code groupId}, {@code status}, {@code reason}, {@code lag}, {@code maxLag},
      * {@code behind} and {@code members}} See {@code docs/json.md}.
      */
     public String toJson() {

@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps a sliding window of recent polls for each group. This class is internal, and is public only because another Quorate package uses
- * it. A window contains ten polls, so the status of a group can stay {@link GroupStatus#UNKNOWN} for up to ten polls. A group without lag
- * gets its status sooner.
+ * Keeps a sliding window of recent polls for each group. A window contains ten polls, so the status of a group can stay
+ * {@link GroupStatus#UNKNOWN} for up to ten polls. A group without lag gets its status sooner.
  *
- * <p>Deleted groups are evicted. A window takes at most about 500 bytes for each group and partition. Not thread-safe: add polls from a
- * single thread.
+ * <p>Deleted groups are evicted. A window takes at most about 500 bytes for each group and partition.
+ *
+ * <p>Not thread-safe: add polls from a single thread. This class is internal; it is public only because another Quorate package uses it.
  */
 public final class GroupWindows {
     private final Map<String, GroupWindow> windows = new HashMap<>();

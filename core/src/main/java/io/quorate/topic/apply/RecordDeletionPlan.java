@@ -42,7 +42,8 @@ public final class RecordDeletionPlan implements Plan {
     private final List<String> notes;
 
     /**
-     * The offset range to delete from one partition. Counts are of offsets, not records: compaction and transactions leave holes.
+     * The offset range to delete from one partition. The range can contain fewer records than offsets, because compaction and transactions
+     * leave gaps.
      *
      * @param partition the partition
      * @param before the first offset that is kept
@@ -63,8 +64,8 @@ public final class RecordDeletionPlan implements Plan {
      * @param partition the partition
      * @param commit its committed offset; empty if it reads the topic and has none in this partition
      * @param unread how many of the deleted offsets it has not read
-     * @param needsMove whether its committed offset would be out of range, so that {@code auto.offset.reset} decides where it resumes. A
-     *     share group needs no move, because the brokers advance its start offset
+     * @param needsMove whether its committed offset would be out of range, so that {@code auto.offset.reset} decides where it resumes. This
+     *     is {@code false} for a share group, because the brokers advance its start offset
      */
     public record AffectedGroup(
             String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
@@ -130,7 +131,7 @@ public final class RecordDeletionPlan implements Plan {
     /**
      * {@return a plan that also moves the committed offsets of the affected groups to the new log start offset} Without the move, those
      * offsets are out of range, so a consumer with the default {@code auto.offset.reset=latest} also skips the records that are kept. The
-     * returned plan cannot be applied while a group that needs the move has members.
+     * returned plan cannot be applied while there are members in any group whose offsets must be moved.
      */
     public RecordDeletionPlan movingGroups() {
         return new RecordDeletionPlan(this, true, notes);
@@ -153,7 +154,7 @@ public final class RecordDeletionPlan implements Plan {
         return cuts.stream().collect(Collectors.toMap(Cut::partition, Cut::before));
     }
 
-    /** {@return a line for each problem, partition and affected group, and what could not be read} */
+    /** {@return text that has a line for each problem, partition and affected group, and that lists what could not be read} */
     @Override
     public String describe() {
         List<String> lines = new ArrayList<>();
@@ -322,11 +323,11 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     /**
-     * Returns the file for {@code kafka-delete-records.sh --offset-json-file}, which {@link RecordDeletion#plan(java.nio.file.Path)}
-     * also reads.
+     * Returns the contents of an input file for {@code kafka-delete-records.sh --offset-json-file}, which
+     * {@link RecordDeletion#plan(java.nio.file.Path)} also reads.
      *
      * @return JSON with the offset of each partition
-     * @throws IllegalStateException if the plan is refused
+     * @throws IllegalStateException if any {@linkplain #problems() problem} blocks the plan
      */
     public String toOffsetJson() {
         if (!problems.isEmpty()) {

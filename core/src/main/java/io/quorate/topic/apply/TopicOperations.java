@@ -40,8 +40,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Operations on single topics: list, read, create, and plan more partitions. To change topics, use {@link TopicReconciler} or
- * {@code Quorate.configs()}; to delete a topic, use {@link TopicDeletion}.
+ * Lists, reads and creates individual topics, and plans increases of their partition counts. To change topics, use {@link TopicReconciler}
+ * or {@code Quorate.configs()}; to delete a topic, use {@link TopicDeletion}.
  *
  * <p>Returned topics include the target replicas of their ongoing reassignments if the principal has DESCRIBE on the cluster.
  *
@@ -98,7 +98,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return the topic; empty if it does not exist
-     * @throws TopicOperationException if it could not be described, for example without an ACL
+     * @throws TopicOperationException if the topic could not be described, for example because the principal is not authorized
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @deprecated use {@link #observe}, which does the same; in the rest of the API, {@code describe} returns human-readable text
      */
@@ -112,7 +112,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return the topic; empty if it does not exist
-     * @throws TopicOperationException if it could not be described, for example without an ACL
+     * @throws TopicOperationException if the topic could not be described, for example because the principal is not authorized
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Optional<Topic> observe(String topic) {
@@ -124,7 +124,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return its id and the configs that are set on it, and a row for each partition with leader, replicas and ISR
-     * @throws TopicOperationException if it does not exist or could not be read
+     * @throws TopicOperationException if the topic does not exist or could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public String describeTable(String topic) {
@@ -138,7 +138,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return the topic, read back from the cluster
-     * @throws TopicOperationException if it exists, or the brokers reject it
+     * @throws TopicOperationException if the topic already exists, or the brokers reject it
      */
     @CanIgnoreReturnValue
     public Topic create(String topic) {
@@ -146,15 +146,15 @@ public final class TopicOperations {
     }
 
     /**
-     * Creates a topic exactly as given, and waits up to the call timeout until each partition has a leader. Needs
-     * CREATE and DESCRIBE on it.
+     * Creates a topic exactly as given, and waits up to the call timeout until each partition has a leader. Needs CREATE and DESCRIBE on
+     * the topic.
      *
      * <p>If the request times out, a topic of that name counts as created only if it has the given partition count and replication factor
-     * (or replica assignment), and the given configs. Comparing configs needs DESCRIBE_CONFIGS on it.
+     * (or replica assignment), and the given configs. Comparing configs needs DESCRIBE_CONFIGS on the topic.
      *
      * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
      * @return the topic, read back from the cluster
-     * @throws TopicOperationException if it exists, the brokers reject it, or it could not be read back
+     * @throws TopicOperationException if the topic already exists, the brokers reject it, or it could not be read back
      */
     @CanIgnoreReturnValue
     public Topic create(NewTopic topic) {
@@ -167,7 +167,7 @@ public final class TopicOperations {
      * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
      * @return whether the topic was created; also {@code false} if the request timed out and the topic could not be compared with the
      *     requested settings
-     * @throws TopicOperationException if the brokers reject it, or it could not be read back
+     * @throws TopicOperationException if the brokers reject the topic, or it could not be read back
      */
     @CanIgnoreReturnValue
     public boolean createIfMissing(NewTopic topic) {
@@ -214,8 +214,8 @@ public final class TopicOperations {
 
     /**
      * Plans to raise the partition count of an existing topic. The same checks run, and the same ACLs are needed, as for a topic that a
-     * policy declares. Changes nothing. Pass the plan to {@link TopicReconciler#applyPlan}, which fails if {@code accepted} lacks a
-     * required risk or the topic already has more partitions than {@code total}.
+     * policy declares. Changes nothing. To apply the plan, pass it to {@link TopicReconciler#applyPlan}. Applying it fails if you did not
+     * accept a required risk here, or if the topic already has more than {@code total} partitions.
      *
      * @param topic the topic name
      * @param total the partition count afterwards; the plan is empty if the topic has that many
@@ -252,8 +252,9 @@ public final class TopicOperations {
      *
      * <p>The method refuses the change while a reassignment could give the new partitions a wrong replication factor. Kafka takes the
      * factor from an existing partition's replica list, which contains both old and new replicas during a reassignment. Without DESCRIBE on
-     * the cluster, the method cannot list reassignments. Each partition with an out-of-sync replica must then have as many replicas as some
-     * partition that is fully in sync. Kafka offers no way to prevent a reassignment from starting between this check and the write.
+     * the cluster, the method cannot list reassignments. In that case, it refuses the change if a partition has an out-of-sync replica and
+     * no fully in-sync partition has the same number of replicas. Kafka offers no way to prevent a reassignment from starting between this
+     * check and the write.
      *
      * @param topic the topic name
      * @param from the current count, which guards against concurrent changes
@@ -268,13 +269,14 @@ public final class TopicOperations {
     }
 
     /**
-     * Sets configs of a topic, atomically. If the cluster uses eligible leader replicas, writing {@code min.insync.replicas} clears them
-     * (see {@link ElrImpact}). On such a cluster, this method refuses that config while a replica is out of sync. {@code Quorate.configs()}
-     * can make the change if you accept the risk. Needs DESCRIBE and ALTER_CONFIGS on the topic.
+     * Sets configs of a topic, atomically. If the cluster uses eligible leader replicas, writing {@code min.insync.replicas} clears the
+     * topic's eligible leader replicas (see {@link ElrImpact}). On such a cluster, this method refuses to change that config while a
+     * replica is out of sync. {@code Quorate.configs()} can make the change if you accept the risk. Needs DESCRIBE and ALTER_CONFIGS on the
+     * topic.
      *
      * @param topic the topic name
      * @param values the new config values, by key
-     * @throws TopicOperationException if the brokers reject it, or the change would discard eligible leader replicas
+     * @throws TopicOperationException if the brokers reject the change, or if it would discard eligible leader replicas
      * @deprecated does not require you to accept the risk, even if the change deletes records; use {@code Quorate.configs()}
      */
     @Deprecated
@@ -288,12 +290,12 @@ public final class TopicOperations {
     }
 
     /**
-     * Removes configs from a topic, atomically, so that the broker defaults apply. Refuses {@code min.insync.replicas}
-     * as {@link #setConfigs} does.
+     * Removes configs from a topic, atomically, so that the broker defaults apply. A change to {@code min.insync.replicas} is refused in
+     * the same cases as in {@link #setConfigs}.
      *
      * @param topic the topic name
      * @param keys the configs to remove
-     * @throws TopicOperationException if the brokers reject it
+     * @throws TopicOperationException if the brokers reject the change
      * @deprecated does not require you to accept the risk, even if the change deletes records; use {@code Quorate.configs()}
      */
     @Deprecated
@@ -306,8 +308,8 @@ public final class TopicOperations {
     }
 
     /**
-     * Permanently deletes a topic and its records. It is deleted by id, so a recreated topic of the same name is safe.
-     * Requires Kafka 3.1, and DELETE on the topic.
+     * Permanently deletes a topic and its records. The topic is deleted by id, so a topic that was recreated with the same name is not
+     * affected. Requires Kafka 3.1 or later, and DELETE on the topic.
      *
      * @param topic the topic name
      * @param id its id
@@ -326,8 +328,8 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param time the time
      * @return the offsets by partition, or the log end offset if all records are older. Kafka's lookup skips records without a timestamp.
-     *     If the brokers' offset and producer metadata reveal such records, this method returns an earlier offset that includes them. The
-     *     method fetches no records, so it may not detect them
+     *     If this method detects such records, it returns an earlier offset that includes them. It can miss them, because it uses only the
+     *     brokers' offset and producer metadata and does not fetch records
      * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
@@ -342,7 +344,7 @@ public final class TopicOperations {
      * Reads the log start offsets. Changes nothing.
      *
      * @param topic the topic name
-     * @return by partition, the offset of the first record that is retained
+     * @return the offset of the first retained record in each partition
      * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> earliestOffsets(String topic) {
@@ -353,7 +355,7 @@ public final class TopicOperations {
      * Reads the log end offsets. Changes nothing.
      *
      * @param topic the topic name
-     * @return by partition, the offset that the next record gets
+     * @return the offset that the next record in each partition will get
      * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> latestOffsets(String topic) {
@@ -364,7 +366,7 @@ public final class TopicOperations {
      * Looks up an offset in each partition, as {@code kafka-get-offsets.sh --time} does. Changes nothing.
      *
      * @param topic the topic name
-     * @param spec the offset to look up; {@code OffsetSpec.maxTimestamp()} needs Kafka 3.0
+     * @param spec the offset to look up; {@code OffsetSpec.maxTimestamp()} needs Kafka 3.0 or later
      * @return the offsets by partition; partitions without such an offset are omitted
      * @throws TopicOperationException if a partition's offset could not be read
      */
@@ -408,8 +410,8 @@ public final class TopicOperations {
     }
 
     /**
-     * Finds partitions as the filters of {@code kafka-topics.sh --describe} do, among the topics that this principal
-     * may describe. Changes nothing.
+     * Finds the partitions that match a condition, like the filter options of {@code kafka-topics.sh --describe}. Only the topics that this
+     * principal may describe are searched. Changes nothing.
      *
      * @param condition the filter
      * @return the partitions, in order; partial if ACLs hide topics, or if topic configs or reassignments could not be read

@@ -26,8 +26,8 @@ import java.util.List;
  * users: [shop]                            # SCRAM users; passwords are not stored here
  * }</pre>
  *
- * <p>Several files can form one declaration, for example one for each team. Only one file may own a resource name, and only that file may
- * configure the resource.
+ * <p>Several files can form one policy, for example with one file for each team. Only one file may own a resource name, and only that file
+ * may configure the resource.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *
@@ -59,8 +59,9 @@ public final class ClusterPolicyFile {
      *
      * @param files the files, in UTF-8 or UTF-16
      * @return the merged policy
-     * @throws TopicPolicyFileException if a file is unreadable or invalid, or two files overlap; lists every problem with its line
-     * @throws IllegalArgumentException if there is no file
+     * @throws TopicPolicyFileException if a file is unreadable or invalid, or two files overlap; the message lists every problem with its
+     *     line
+     * @throws IllegalArgumentException if {@code files} is empty
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static ClusterPolicy read(List<Path> files) {
@@ -74,7 +75,7 @@ public final class ClusterPolicyFile {
      * @param text the YAML text
      * @param name the source name to use in error messages
      * @return the policy
-     * @throws TopicPolicyFileException if it is invalid; lists every problem with its line
+     * @throws TopicPolicyFileException if the text is not a valid policy; the message lists every problem with its line
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static ClusterPolicy parse(String text, String name) {
@@ -94,11 +95,11 @@ public final class ClusterPolicyFile {
     }
 
     /**
-     * Writes a declaration to a file, which is replaced if it exists.
+     * Writes a policy to a file, which is replaced if it exists.
      *
      * @param policy the policy to write
      * @param file the destination, written in UTF-8
-     * @throws UncheckedIOException if it cannot be written
+     * @throws UncheckedIOException if the file cannot be written
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static void write(ClusterPolicy policy, Path file) {

@@ -21,12 +21,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The checks of a cluster against a policy. They use the observed state, not the intended result of a plan.
+ * The results of checking a cluster against a durability policy, with one {@link Line} for each check. The checks use the observed state,
+ * not the intended result of a plan.
  *
- * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. If raising the cluster
- * default would have that effect on new topics, the checklist does not require the higher default. The line for {@code min.insync.replicas}
- * then checks only the existing topics, including topics that were created while a plan ran. The line also names the broker configs that
- * you must change before the default can be raised.
+ * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. Raising the
+ * cluster-wide default of {@code min.insync.replicas} could therefore block writes to new topics. In that case, the checklist does not
+ * require the higher default. It checks {@code min.insync.replicas} only on existing topics, including topics that were created while a
+ * plan ran. The result of that check names the broker configs that you must change before the default can be raised.
  *
  * @param lines one line per check; a check that could not be evaluated is not met
  */

@@ -41,7 +41,7 @@ public sealed interface DurabilityStep
      */
     interface Handler<R> extends NodeStepHandler<R> {
         /**
-         * Waits for brokers.
+         * Waits until the brokers that will receive replicas are registered and not fenced.
          *
          * @param step the step
          * @return the handler's result
@@ -57,7 +57,7 @@ public sealed interface DurabilityStep
         R growReplicas(GrowReplicas step);
 
         /**
-         * Waits for the ISR of topics.
+         * Waits until every replica of the step's topics is in the ISR.
          *
          * @param step the step
          * @return the handler's result
@@ -97,7 +97,7 @@ public sealed interface DurabilityStep
         R shrinkReplicas(ShrinkReplicas step);
 
         /**
-         * Spreads leaders.
+         * Spreads partition leadership across the brokers.
          *
          * @param step the step
          * @return the handler's result
@@ -128,7 +128,7 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * A controller that follows the metadata log becomes a voter, once it has caught up (KIP-853, Kafka 3.9).
+     * Adds a controller as a voter once it has caught up with the metadata log. Requires Kafka 3.9 or later (KIP-853).
      *
      * @param nodeId the controller
      * @param directoryId the id of its metadata log directory
@@ -163,7 +163,7 @@ public sealed interface DurabilityStep
         /** {@return the replica changes} */
         List<PartitionMove> moves();
 
-        /** {@return how much is copied over the network, all new replicas together, in bytes} */
+        /** {@return the total number of bytes that are copied over the network for all new replicas} */
         long bytes();
     }
 
@@ -171,8 +171,8 @@ public sealed interface DurabilityStep
      * Adds replicas to partitions of a topic. Existing replicas are kept, in their order.
      *
      * @param topic the topic's name
-     * @param topicId the topic's id: a topic that was deleted and created again is another topic
-     * @param moves the partitions that grow
+     * @param topicId the topic's id, which changes if the topic is deleted and recreated
+     * @param moves the partitions that gain replicas
      * @param bytes the total bytes to copy over the network
      */
     record GrowReplicas(String topic, Uuid topicId, List<PartitionMove> moves, long bytes) implements ReplicaChange {
@@ -219,7 +219,7 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * {@code min.insync.replicas} is set on a topic, after its ISR is full.
+     * Raises a topic's {@code min.insync.replicas} after all of its replicas have joined the ISR.
      *
      * @param topic the topic's name
      * @param topicId the topic's id
@@ -277,12 +277,12 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * Partitions of a topic lose replicas, after {@code min.insync.replicas} was lowered. The preferred leader is never removed while it is
-     * live.
+     * Removes replicas from partitions of a topic, after {@code min.insync.replicas} has been lowered. The preferred leader is never
+     * removed while it is live.
      *
      * @param topic the topic's name
-     * @param topicId the topic's id: a topic that was deleted and created again is another topic
-     * @param moves the partitions that shrink
+     * @param topicId the topic's id, which changes if the topic is deleted and recreated
+     * @param moves the partitions that lose replicas
      */
     record ShrinkReplicas(String topic, Uuid topicId, List<PartitionMove> moves) implements ReplicaChange {
         /** Copies the moves. */
@@ -311,10 +311,10 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * The order of replicas is changed so that each broker is the preferred leader of its share of partitions, and preferred leaders are
-     * elected. Copies nothing.
+     * Reorders replicas so that each broker is the preferred leader of its share of partitions, and then elects the preferred leaders. No
+     * data is copied.
      *
-     * @param reorders the partitions whose order changes
+     * @param reorders the partitions whose replica order changes
      * @param elections the partitions whose preferred leader is elected afterwards
      */
     record SpreadLeaders(List<PartitionMove> reorders, Set<TopicPartition> elections) implements DurabilityStep {

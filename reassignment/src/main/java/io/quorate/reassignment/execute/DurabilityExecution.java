@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A durability plan that is running: wait for it, or cancel it. Thread-safe. */
+/** A handle to a running durability plan, which you can use to wait for the run or to cancel it. Thread-safe. */
 public final class DurabilityExecution implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityExecution.class);
 
@@ -31,7 +31,7 @@ public final class DurabilityExecution implements AutoCloseable {
         return runId;
     }
 
-    /** {@return the last event; empty before the first} */
+    /** {@return the latest event; empty if there has been none yet} */
     public Optional<DurabilityEvent> progress() {
         return run.lastEvent();
     }
@@ -56,7 +56,7 @@ public final class DurabilityExecution implements AutoCloseable {
      *
      * @param timeout the maximum time to wait
      * @return the result, whether the run succeeded or not
-     * @throws StillRunningException if it has not ended yet; it continues
+     * @throws StillRunningException if the run has not ended within the timeout; the run continues
      * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
      */
     public DurabilityResult await(Duration timeout) {

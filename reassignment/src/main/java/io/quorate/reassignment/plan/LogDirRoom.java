@@ -7,9 +7,9 @@ import java.util.OptionalLong;
  * A broker's log dir and its disk space.
  *
  * @param path its path on the broker
- * @param usableBytes the free bytes; empty where it is not known (before Kafka 3.3)
+ * @param usableBytes the free bytes; empty if unknown (before Kafka 3.3)
  * @param cordoned {@code true} if the broker does not choose it for new replicas (KIP-1066)
- * @param totalBytes the size of its disk; empty where it is not known
+ * @param totalBytes the size of its disk; empty if unknown
  */
 public record LogDirRoom(String path, OptionalLong usableBytes, boolean cordoned, OptionalLong totalBytes) {
     /**

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param id its node id
  * @param rack its rack, or {@code null} if it has none; brokers without a rack count as one shared rack
  * @param status whether it holds and receives replicas
- * @param capacity its relative capacity, 1 for a standard broker; more than 0
+ * @param capacity its relative capacity, where a standard broker has 1; must be greater than 0
  * @param logDirs its log dirs; empty if they are not known
  */
 public record PlacementBroker(int id, @Nullable String rack, Status status, double capacity, List<LogDirRoom> logDirs) {
     /** Whether a broker holds and receives replicas. */
     public enum Status {
-        /** It is online, and may receive replicas. */
+        /** The broker is online, and may receive replicas. */
         AVAILABLE,
-        /** It is online and keeps its replicas, but receives none, for example because all its log dirs are cordoned. */
+        /** The broker is online and keeps its replicas, but receives no new ones, for example because all its log dirs are cordoned. */
         NOT_RECEIVING,
-        /** It is fenced, dead, or not registered: its replicas are not live, and it receives none. */
+        /** The broker is fenced, dead, or not registered. Its replicas are not live, and it receives no new ones. */
         OFFLINE
     }
 

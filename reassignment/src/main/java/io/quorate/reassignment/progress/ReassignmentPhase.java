@@ -3,19 +3,19 @@ package io.quorate.reassignment.progress;
 
 import java.util.Locale;
 
-/** The phases of a run. */
+/** The phases of a reassignment run. */
 public enum ReassignmentPhase {
     /** The run reads the cluster and records the planned changes in the journal. */
     PREPARING,
     /** The run copies replicas. */
     MOVING,
-    /** The run copies partitions that have only one replica. It copies few at a time, and only from healthy brokers. */
+    /** The run copies partitions that have only one replica. It copies only a few at a time, and only from healthy brokers. */
     MOVING_SINGLE_REPLICAS,
     /** The run elects preferred leaders where the plan changed them. */
     ELECTING_LEADERS,
     /** The run moves replicas between the log dirs of their brokers. */
     MOVING_LOG_DIRS,
-    /** The run verifies the goal on the cluster. */
+    /** The run verifies that the cluster meets the goal of the plan. */
     CHECKING,
     /** The run rolls back its moves. */
     GOING_BACK,

@@ -23,19 +23,20 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: a lease is a replication throttle that is set for the duration of a reassignment.
- * The original throttle configs are written to a journal before the first change, and restored at the end. Configs that had a value get
- * that value back, and configs that were unset are deleted. Changes that other clients make to the entries of a replica list in the
- * meantime are kept.
+ * A lease is a replication throttle that is set for the duration of a reassignment. The original throttle configs are written to a journal
+ * before the first change, and restored at the end. Configs that had a value get that value back, and configs that were unset are deleted.
+ * Changes that other clients make in the meantime to the entries of a throttled replica list, such as
+ * {@code leader.replication.throttled.replicas}, are kept.
  *
  * <p>Only configs of the topics and brokers themselves are changed. A default for the whole cluster (broker {@code ""}) stays as it is. The
  * lease's rate on a broker overrides this default until the lease is released.
  *
- * <p>The controller adds and removes individual entries of a replica list, so entries that other clients add at the same time are kept.
- * There are two exceptions. A list that changes to or from {@code *} is written as a whole. A list that was originally unset is deleted at
- * the end. In these two cases, entries that another client adds between the lease's last read and its write are lost.
+ * <p>The controller adds and removes individual entries of a throttled replica list, so entries that other clients add at the same time are
+ * kept. There are two exceptions. A list that changes to or from {@code *} is written as a whole. A list that was originally unset is
+ * deleted at the end. In these two cases, entries that another client adds between the lease's last read and its write are lost.
  *
- * <p>Thread-safe: calls wait for each other, and for the cluster.
+ * <p>Thread-safe. Calls run one at a time, and block while they wait for the cluster. This class is internal; it is public only because
+ * another Quorate package uses it.
  */
 public final class ThrottleLease {
     private static final DataRate LOWEST = DataRate.ofMegabytesPerSecond(1);
@@ -68,9 +69,9 @@ public final class ThrottleLease {
      * Prepares a lease. Changes nothing yet. If the journal records an earlier lease of the same plan that was not released, the new lease
      * continues the earlier lease, and takes over the original config values that it recorded.
      *
-     * @param gateway the configs of the cluster
+     * @param gateway the gateway that reads and writes the configs of the cluster
      * @param journal the journal for the original config values
-     * @param rate how much each broker may send and receive
+     * @param rate the maximum rate at which each broker may send and receive replica data
      * @return a builder
      */
     public static Builder builder(ThrottleGateway gateway, JournalSession journal, DataRate rate) {
@@ -81,7 +82,7 @@ public final class ThrottleLease {
      * Restores any configs that an earlier lease of the plan changed and did not restore. Call it for every
      * {@link io.quorate.reassignment.journal.ReassignmentJournal#unfinished unfinished} plan.
      *
-     * @param gateway the configs of the cluster
+     * @param gateway the gateway that reads and writes the configs of the cluster
      * @param journal the plan's journal
      * @param onlineBrokers the brokers that are alive
      * @return the status, as for {@link #release}
@@ -92,14 +93,14 @@ public final class ThrottleLease {
 
     /**
      * Updates the throttle for these moves. The method adds their replicas to the throttled replica lists, and removes the entries that the
-     * lease added for other moves. It sets the rate on the brokers involved, and sets any value again that another client has reverted.
-     * Call this method before submitting moves, and at each poll.
+     * lease added for other moves. It sets the rate on the brokers involved, and reapplies any value that another client has reverted. Call
+     * this method before submitting moves, and at each poll.
      *
      * @param moves all moves that are in flight or about to be submitted
      * @param onlineBrokers the brokers that are alive; other brokers are skipped, and get their rate when they are back
      * @return the throttle status; do not submit a move that it does not {@link ThrottleStatus#covers cover}
      * @throws JournalException if an original value could not be written to the journal; that config was not changed
-     * @throws JournalOwnershipException if another run owns the journal by now; nothing was changed
+     * @throws JournalOwnershipException if another run has taken over the journal; nothing was changed
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */
     @CanIgnoreReturnValue
@@ -116,7 +117,7 @@ public final class ThrottleLease {
      *
      * @param brokers the brokers that are going to move replicas between their log dirs
      * @param onlineBrokers the brokers that are alive
-     * @return the throttle status; start no move on a broker that it lists as missing
+     * @return the throttle status; do not start a move on a broker that it lists as missing
      * @throws JournalException if an original value could not be written to the journal; that config was not changed
      */
     @CanIgnoreReturnValue
@@ -211,11 +212,11 @@ public final class ThrottleLease {
     }
 
     /**
-     * Changes the rate, at once on all brokers that have it. Brokers that cannot be reached get it at a later renewal.
+     * Changes the rate immediately on all brokers that the lease throttles. Unreachable brokers get the new rate at a later renewal.
      *
-     * @param rate how much each broker may send and receive
+     * @param rate the maximum rate at which each broker may send and receive replica data
      * @return the throttle status
-     * @throws IllegalArgumentException if it is lower than the lowest rate
+     * @throws IllegalArgumentException if the rate is below the minimum set by {@link Builder#lowestRate}
      * @throws JournalException if the rate could not be written to the journal; it was not changed
      */
     public synchronized ThrottleStatus changeRate(DataRate rate) {
@@ -230,7 +231,7 @@ public final class ThrottleLease {
                         && online.contains(Integer.valueOf(resource.name())));
     }
 
-    /** {@return the rate: how much each broker may send and receive} */
+    /** {@return the maximum rate at which each broker may send and receive replica data} */
     public synchronized DataRate rate() {
         return rates.current();
     }
@@ -242,7 +243,7 @@ public final class ThrottleLease {
      *
      * <p>Once all configs have been restored, a call to {@link #renew} starts a new lease.
      *
-     * @param onlineBrokers the brokers that are alive; the others are not asked
+     * @param onlineBrokers the brokers that are alive; other brokers are not contacted
      * @return the pending cleanup, if any
      */
     public synchronized ThrottleStatus release(Set<Integer> onlineBrokers) {
@@ -300,10 +301,10 @@ public final class ThrottleLease {
         }
 
         /**
-         * Sets the lowest rate that the lease accepts. A throttle below the write rate times the replication factor never lets a replica
-         * catch up.
+         * Sets the lowest rate that the lease accepts. A replica never catches up if the throttle rate is lower than the write rate
+         * multiplied by the replication factor.
          *
-         * @param rate the lowest rate. If not set, 1 MB/s.
+         * @param rate the lowest rate; the default is 1 MB/s
          * @return this builder
          */
         public Builder lowestRate(DataRate rate) {
@@ -315,7 +316,7 @@ public final class ThrottleLease {
          * Reads the journal and returns the lease.
          *
          * @return a lease that has changed nothing yet
-         * @throws IllegalArgumentException if the rate is lower than the lowest rate
+         * @throws IllegalArgumentException if the rate is below the minimum set by {@link #lowestRate}
          */
         public ThrottleLease build() {
             atLeast(lowest, rate);

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Which throttles were removed, and which were not.
+ * The result of removing leftover replication throttles.
  *
- * @param removed the throttles that are gone
- * @param kept the throttles that remain, each with the reason
+ * @param removed the throttles that were removed
+ * @param kept the throttles that remain, each with the reason why it was not removed
  */
 public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String> kept) implements OperationResult {
     /** Copies the collections. */

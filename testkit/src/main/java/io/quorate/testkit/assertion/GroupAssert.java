@@ -26,7 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
 
-/** Assertions about one consumer group, with the classic or the consumer protocol. Each assertion polls until it passes or times out. */
+/** Assertions about a consumer group that uses the classic or consumer protocol. Each assertion polls until it passes or times out. */
 public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param roles at least one role
  * @param rack the {@code broker.rack}, if any
  * @param properties broker properties for this node only; they override those of the cluster
- * @param distribution the Kafka to run, if it differs from the cluster's
+ * @param distribution the Kafka distribution to run, if it differs from the cluster's
  */
 public record NodeSpec(
         int nodeId,
@@ -114,7 +114,7 @@ public record NodeSpec(
     /**
      * Sets the Kafka distribution of this node. See {@link #withVersion}.
      *
-     * @param kafka the Kafka to run
+     * @param kafka the Kafka distribution to run
      * @return a copy with that distribution
      */
     public NodeSpec withDistribution(KafkaDistribution kafka) {

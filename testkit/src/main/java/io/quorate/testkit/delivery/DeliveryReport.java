@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  *
  * <p>The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the evidence. The error also names the
  * likely cause if the evidence rules out other causes. If an assertion fails and the check used {@link DeliveryCheck#application}, the
- * application's log and the brokers' files are kept. The error gives the path of the log. If the cluster is already closed or the test did
- * not start it, the log is kept in {@code java.io.tmpdir}.
+ * application's log and the brokers' files are kept. The error gives the path of the application's log. If the cluster is already closed or
+ * the test did not start it, the log is kept in {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -43,7 +43,7 @@ public final class DeliveryReport {
     public record Problem(Anomaly.Kind kind, Item item, String fault) {}
 
     /**
-     * A period in which no new item of a key reached the output.
+     * A period in which the output received no new item with a particular key.
      *
      * @param duration the length of the stall
      * @param key the key
@@ -117,7 +117,7 @@ public final class DeliveryReport {
 
     /**
      * {@return the number of items that are not required to reach the output} Such an item is not reported as lost if it is missing. An
-     * item is included if the call that submitted it failed or timed out. An item is also included if it was submitted before the
+     * item is counted here if the call that submitted it failed or timed out. An item is also counted if it was submitted before the
      * application had delivered any item with the same key.
      */
     public long unknown() {
@@ -164,9 +164,9 @@ public final class DeliveryReport {
     /**
      * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
-     * <p>This assertion also fails if the application writes to a topic with only one replica. That rule applies only if the check used
-     * {@link DeliveryCheck#application} and {@link DeliveryFault#KILL_LEADER} on a cluster with several brokers. If the topic was created
-     * during the run and the cluster's default replication factor is 1, {@link #assertConclusive} fails instead.
+     * <p>If the check used {@link DeliveryCheck#application} and {@link DeliveryFault#KILL_LEADER} on a cluster with several brokers, this
+     * assertion also fails if the application writes to a topic with only one replica. The exception is a topic that was created during the
+     * run on a cluster whose default replication factor is 1. Such a topic makes {@link #assertConclusive} fail instead.
      *
      * @return this
      */
@@ -231,7 +231,7 @@ public final class DeliveryReport {
      *
      * <ul>
      *   <li>The application's process was killed, and a partition leader failed over.
-     *   <li>At least one send failed for each topic that the application writes regularly.
+     *   <li>At least one send failed for each topic that the application regularly writes to.
      *   <li>An offset commit was reverted, unless the application's transactions make a lost commit impossible.
      *   <li>For each {@linkplain DeliveryCheck#dependency dependency}, items were delayed while that dependency was down.
      * </ul>

@@ -4,10 +4,8 @@ package io.quorate.testkit.fault;
 /** A fault that lasts until it is closed. Thread-safe. */
 public interface Fault extends AutoCloseable {
     /**
-     * Returns the affected node. If the {@link Target} was a role, such as the leader of a partition, this method returns the node that had
-     * the role when the fault was injected.
-     *
-     * @return a node id, or -1 if the fault is not specific to a node
+     * {@return the id of the affected node, or -1 if the fault is not specific to a node} If the {@link Target} was a role, such as the
+     * leader of a partition, this method returns the node that had the role when the fault was injected.
      */
     int nodeId();
 

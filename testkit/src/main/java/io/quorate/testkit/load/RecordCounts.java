@@ -11,7 +11,7 @@ package io.quorate.testkit.load;
  * @param read offsets that the group has read, each counted once
  * @param redelivered offsets read again with the same content, as happens when the group rebalances
  * @param foreign valid records of another workload
- * @param unverified acknowledged but unread records in partitions that the group did not read to the end; they may be lost
+ * @param unverified acknowledged but unread records in partitions that the group did not read to the end; they may have been lost
  */
 public record RecordCounts(
         long sent,

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Internal, public only for another package of Quorate: the clock of the testkit.
+ * The clock of the testkit. This interface is internal; it is public only because another Quorate package uses it.
  *
  * <p>Thread-safe.
  */
@@ -13,17 +13,13 @@ public interface Time {
     /** {@return the current wall-clock time} */
     Instant now();
 
-    /**
-     * Returns a reading of a monotonic clock; only differences between readings are meaningful.
-     *
-     * @return nanoseconds since an arbitrary moment
-     */
+    /** {@return the value of a monotonic clock, in nanoseconds} The origin is arbitrary, so only differences are meaningful. */
     long nanos();
 
     /**
      * Blocks the calling thread.
      *
-     * @param duration the time to sleep; returns immediately if zero or negative
+     * @param duration the time to sleep; if it is zero or negative, the method returns immediately
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     void sleep(Duration duration) throws InterruptedException;

@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Runs the plan of a rolling upgrade or restart. {@link io.quorate.upgrade.Upgrades} is the simpler entry point; this class has all
+ * Runs the plan of a rolling upgrade or restart. {@link io.quorate.upgrade.Upgrades} is the simpler entry point; this class exposes all
  * options.
  *
  * <pre>{@code
@@ -139,7 +139,7 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Resumes the start, finalization or rollback that the journal records as unfinished; see
+     * Resumes the restarts, finalization or rollback that the journal records as unfinished; see
      * {@link io.quorate.upgrade.Upgrades#resume(Map)}.
      *
      * @param secrets the secrets of the plan's config changes
@@ -154,7 +154,7 @@ public final class RollingUpgradeCoordinator {
     /**
      * Returns the status of the cluster's latest run, even while another process is executing that run. Changes nothing.
      *
-     * @return empty if the journal has no run
+     * @return the status, or empty if the journal has no run
      * @throws io.quorate.observe.ClusterObservationException if no broker responds, so that the cluster id is unknown
      */
     public Optional<UpgradeStatus> status() {
@@ -226,7 +226,7 @@ public final class RollingUpgradeCoordinator {
 
         /**
          * Sets how long a controlled shutdown may take. The default is 5 min. The node is never killed. If the shutdown takes longer, the
-         * run warns and then waits up to {@link #nodeTimeout} longer.
+         * run reports a warning and keeps waiting for up to {@link #nodeTimeout}.
          *
          * @param value a positive duration
          * @return this builder
@@ -237,9 +237,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min. The same limit applies
-         * separately to the time during which the cluster's state cannot be read. If the state is unreadable for that long, the run ends as
-         * {@code BLOCKED} and does not revert the node's update.
+         * Sets how long to wait for a restarted node whose log recovery or catch-up has stopped making progress. The default is 10 min. The
+         * same limit applies separately to the time during which the cluster's state cannot be read. If the state is unreadable for that
+         * long, the run ends as {@code BLOCKED} and does not revert the node's update.
          *
          * @param value a positive duration
          * @return this builder
@@ -289,8 +289,8 @@ public final class RollingUpgradeCoordinator {
          * rejoined. By default, three polls must agree. They are 0.1 s apart on a healthy cluster, and up to 2 s apart during a long wait
          * or after a problem.
          *
-         * @param interval the time between polls; positive
-         * @param agreeing the number of consecutive polls that must agree; at least 1
+         * @param interval the time between polls; must be positive
+         * @param agreeing the number of consecutive polls that must agree; must be at least 1
          * @return this builder
          * @throws IllegalArgumentException if {@code agreeing} is less than 1
          */
@@ -305,8 +305,8 @@ public final class RollingUpgradeCoordinator {
         /**
          * The former name of {@link #polling}.
          *
-         * @param interval the time between polls; positive
-         * @param agreeing the number of consecutive polls that must agree; at least 1
+         * @param interval the time between polls; must be positive
+         * @param agreeing the number of consecutive polls that must agree; must be at least 1
          * @return this builder
          * @deprecated use {@link #polling}
          */
@@ -329,8 +329,8 @@ public final class RollingUpgradeCoordinator {
         /**
          * Sets how long the first node of each role runs before the others are restarted. By default, a restart or an upgrade to a patch
          * release does not wait. For any other version change, the run waits up to 1 min for records to be written to the restarted node.
-         * After a change of the inter-broker protocol, or a step of a migration between ZooKeeper and KRaft, the run waits for the full
-         * minute.
+         * If the node was restarted to change the inter-broker protocol or to migrate between ZooKeeper and KRaft, the run waits for the
+         * full minute.
          *
          * @param value zero or a positive duration
          * @return this builder
@@ -341,7 +341,7 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Makes the run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role. If not set, it
+         * Makes the run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role. By default, the run
          * continues automatically.
          *
          * @return this builder
@@ -352,8 +352,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Makes the run produce test records with {@code acks=all}, and consume them, before the first node and after each wave. It
-         * creates the topic if necessary, with one partition per broker, and does not delete it. If not set, it writes nothing.
+         * Makes the run produce test records with {@code acks=all}, and consume them, before the first restart and after each wave. The run
+         * creates the topic if necessary, with one partition per broker, and does not delete it. By default, the run writes no test
+         * records.
          *
          * @param topic a topic that no other client writes to
          * @param clientConfig the connection settings of the producer and the consumer
@@ -383,7 +384,7 @@ public final class RollingUpgradeCoordinator {
          * {@link BrokerLifecycle#latestMetadataSnapshot} does not report snapshots. If the wait is needed and you have not set it, the
          * rollback ends as {@code BLOCKED}.
          *
-         * @param value longer than {@code metadata.log.max.snapshot.interval.ms}
+         * @param value the time to wait, which must be longer than {@code metadata.log.max.snapshot.interval.ms}
          * @return this builder
          */
         public Builder fixedSnapshotWait(Duration value) {
@@ -394,7 +395,7 @@ public final class RollingUpgradeCoordinator {
         /**
          * The former name of {@link #fixedSnapshotWait}.
          *
-         * @param value longer than {@code metadata.log.max.snapshot.interval.ms}
+         * @param value the time to wait, which must be longer than {@code metadata.log.max.snapshot.interval.ms}
          * @return this builder
          * @deprecated use {@link #fixedSnapshotWait}
          */

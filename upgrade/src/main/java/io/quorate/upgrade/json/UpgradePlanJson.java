@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serializes upgrade plans to and from UTF-8 JSON. The same plan always produces the same bytes. Streams are not closed.
+ * Serializes upgrade plans to and from UTF-8 JSON. The same plan always produces the same bytes. The caller closes the streams.
  *
  * <p>The JSON contains the whole plan except for secret config values, such as passwords. Pass those values to {@link #read(InputStream,
  * Map)}. You may reformat the JSON. If you edit its content, the checksums no longer match and the plan is rejected. A run checks the
@@ -45,7 +45,7 @@ public final class UpgradePlanJson {
      *
      * @param plan the plan
      * @param out the stream to write to; it is flushed
-     * @throws IOException if it cannot be written
+     * @throws IOException if the stream cannot be written
      */
     public static void write(UpgradePlan plan, OutputStream out) throws IOException {
         try (JsonGenerator json = JSON.createGenerator(out)) {
@@ -61,7 +61,7 @@ public final class UpgradePlanJson {
      * @param in a stream that contains one JSON document
      * @return the plan
      * @throws UpgradePlanJsonException if the input is not a valid plan; the message gives the location and what was expected
-     * @throws IOException if it cannot be read
+     * @throws IOException if the stream cannot be read
      */
     public static UpgradePlan read(InputStream in) throws IOException {
         return parse(in, Map.of());
@@ -75,7 +75,7 @@ public final class UpgradePlanJson {
      *     one node or role, prefix the key with the node id or the role name: {@code 2/ssl.key.password}, {@code broker/ssl.key.password}
      * @return the plan
      * @throws UpgradePlanJsonException if the input is not a plan, or a secret is missing
-     * @throws IOException if it cannot be read
+     * @throws IOException if the stream cannot be read
      */
     public static UpgradePlan read(InputStream in, Map<String, String> secrets) throws IOException {
         UpgradePlan plan = parse(in, secrets);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A request to stop a node's process. It identifies the process, so that a retry cannot stop a newer one that started in the meantime.
+ * A request to stop a node's process. It identifies the process, so that a retry cannot stop a process that was started later.
  *
  * @param startId the process to stop, as reported by {@link NodeStatus#startId()}
  * @param mode whether to shut the process down or kill it

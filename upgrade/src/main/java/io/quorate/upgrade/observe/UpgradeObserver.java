@@ -61,8 +61,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the inputs of an upgrade plan: the cluster, the version of every node, groups, transactions, traffic, and information about each
- * host, such as its Java version. The observer changes nothing.
+ * Reads the inputs of an upgrade plan: the cluster state, groups, transactions, traffic, the Kafka release of every node, and information
+ * about each host, such as its Java version. The observer changes nothing.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -116,7 +116,7 @@ public final class UpgradeObserver {
      * can take longer if nodes do not respond.
      *
      * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradeSurvey observe() {
@@ -171,7 +171,7 @@ public final class UpgradeObserver {
      *
      * @param request the request that is going to be planned
      * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
-     * @throws io.quorate.observe.ClusterObservationException if no broker answers
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradeSurvey observe(UpgradeRequest request) {
@@ -380,7 +380,7 @@ public final class UpgradeObserver {
          * Sets the lifecycle used to query the hosts. If not set, the observer cannot determine the nodes' patch releases and Java
          * versions, or whether clients use deprecated API versions.
          *
-         * @param value the lifecycle of the nodes; only its reading methods are called
+         * @param value the lifecycle of the nodes; only its read-only methods are called
          * @return this builder
          */
         public Builder lifecycle(BrokerLifecycle value) {
@@ -389,7 +389,8 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets the release against which the nodes' configs are validated. If not set, the lifecycle is not asked about configs.
+         * Sets the release against which the nodes' configs are validated. If not set, the observer does not validate them against a
+         * release.
          *
          * @param value the release
          * @return this builder
@@ -411,7 +412,7 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets how long each call may take. If not set, 10 s.
+         * Sets the timeout of each call. The default is 10 s.
          *
          * @param value a positive duration
          * @return this builder
@@ -423,8 +424,8 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets the endpoint of a controller. The default is the endpoint reported by the quorum (Kafka 3.9 and newer) or the lifecycle.
-         * Without an endpoint, the controller's release is unknown.
+         * Sets the endpoint of a controller. The default is the endpoint reported by the quorum (Kafka 3.9 or later) or, failing that, by
+         * the {@link BrokerLifecycle}. Without an endpoint, the controller's release is unknown.
          *
          * @param nodeId the controller
          * @param endpoint its controller listener
@@ -449,7 +450,7 @@ public final class UpgradeObserver {
 
         /**
          * Assumes that the principal is authorized to describe every topic. The assumption applies only if Quorate cannot verify the
-         * authorization. A run is still refused if topics are known to be hidden from the principal.
+         * authorization. An upgrade is still refused if topics are known to be hidden from the principal.
          *
          * @return this builder
          */

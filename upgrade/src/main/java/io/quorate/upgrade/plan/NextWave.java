@@ -26,10 +26,10 @@ public record NextWave(Optional<Wave> wave, GateVerdict verdict) {
     /**
      * Selects the next wave.
      *
-     * @param gate the condition that the nodes must pass
-     * @param roll the pass over the nodes
+     * @param gate the safety check that nodes must pass before they are stopped
+     * @param roll the current round of restarts, with its planned waves
      * @param state a fresh observation of the cluster
-     * @param done the nodes that have already restarted and rejoined in this roll
+     * @param done the nodes that have already restarted and rejoined in this round
      * @return the next wave, or the reasons why no node can be stopped
      */
     public static NextWave choose(RestartGate gate, Roll roll, ClusterState state, Set<Integer> done) {

@@ -8,7 +8,9 @@ import java.util.List;
 /**
  * Runs the preflight checks of an upgrade, without side effects. All checks run even if one fails, and each has an id, a severity and a
  * remedy. The caller can override a failed check by giving a reason in the request. A failure that makes the upgrade impossible cannot be
- * overridden. This type is internal; it is public only because another Quorate package uses it.
+ * overridden.
+ *
+ * <p>This type is internal; it is public only because another Quorate package uses it.
  */
 public final class Preflight {
     private Preflight() {}

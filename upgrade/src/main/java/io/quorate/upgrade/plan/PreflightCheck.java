@@ -13,7 +13,7 @@ public enum PreflightCheck {
     NODES,
     /** The release of every node is known, and all run the same minor release. */
     VERSIONS,
-    /** The release tables contain an upgrade path from the source to the target. */
+    /** The release tables contain an upgrade path from the current release to the target release. */
     PATH,
     /**
      * No migration from ZooKeeper to KRaft is in progress. The check includes the controllers, because brokers in KRaft mode do not report
@@ -30,7 +30,7 @@ public enum PreflightCheck {
     REPLICATION,
     /** Nothing is being reassigned. */
     REASSIGNMENTS,
-    /** The quorum is complete, caught up, and survives the loss of a voter. */
+    /** The quorum is complete and caught up, and can survive the loss of a voter. */
     QUORUM,
     /** Enabling eligible leader replicas (ELR) does not change the effective {@code min.insync.replicas}. */
     ELR,
@@ -38,7 +38,7 @@ public enum PreflightCheck {
     CONFIGS,
     /** The hosts have a Java version that the target release supports. */
     JAVA,
-    /** The log dirs have free space and no failed disk. */
+    /** The log dirs have free space, and none of them is on a failed disk. */
     DISK,
     /** Consumer groups can be read, so that their offsets can be compared afterwards, and no transaction is hanging. */
     GROUPS,

@@ -51,9 +51,8 @@ public enum NodeStage {
     }
 
     /**
-     * Returns whether the node is, or may be, out of service in this stage.
-     *
-     * @return {@code true} from the stop until it is back in sync, and after a failure
+     * {@return whether the node is, or may be, out of service in this stage} This is the case from the start of its shutdown until it is
+     * back in sync, and after a failure.
      */
     public boolean isOut() {
         return switch (this) {

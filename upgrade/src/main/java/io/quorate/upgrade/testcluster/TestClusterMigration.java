@@ -62,7 +62,7 @@ public final class TestClusterMigration {
      * @param lifecycle stops and starts its nodes, usually a {@link TestClusterLifecycle}
      * @param controllers the number of controllers. With fewer than three, the plan allows the quorum to be unavailable while a controller
      *     restarts
-     * @throws IllegalArgumentException if the cluster has no ZooKeeper, or there is no controller
+     * @throws IllegalArgumentException if the cluster has no ZooKeeper, or {@code controllers} is less than 1
      */
     public TestClusterMigration(TestCluster cluster, BrokerLifecycle lifecycle, int controllers) {
         if (cluster.zooKeeper().isEmpty()) {
@@ -147,7 +147,7 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Reads the phase with Kafka's protocol alone, without a lifecycle or ZooKeeper.
+     * Determines the current migration phase by querying the Kafka nodes. It does not use the {@link BrokerLifecycle} or ZooKeeper.
      *
      * @return the phase
      * @throws IllegalStateException if nodes contradict each other, or do not respond
@@ -175,9 +175,9 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Returns the migration.
+     * Returns a migration of the test cluster that the given coordinator will run.
      *
-     * @param coordinator runs the migration
+     * @param coordinator the coordinator that runs the migration
      * @return the migration
      */
     public ZooKeeperMigration using(RollingUpgradeCoordinator coordinator) {

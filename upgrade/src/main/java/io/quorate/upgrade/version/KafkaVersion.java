@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
  *
  * <p>Only final releases since 1.0 are supported. Release candidates and vendor suffixes are rejected, because their contents are unknown.
  *
- * @param major the major number; at least 1
- * @param minor the minor number; at least 0
- * @param patch the patch number; at least 0
+ * @param major the major number; must be at least 1
+ * @param minor the minor number; must be at least 0
+ * @param patch the patch number; must be at least 0
  */
 public record KafkaVersion(int major, int minor, int patch) implements Comparable<KafkaVersion> {
     private static final Pattern FORM = Pattern.compile("([1-9][0-9]{0,2})\\.([0-9]{1,3})\\.([0-9]{1,3})");
@@ -36,7 +36,7 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     /**
      * Parses a version.
      *
-     * @param text for example {@code 4.3.1}
+     * @param text the version string, for example {@code 4.3.1}
      * @return the version
      * @throws IllegalArgumentException if the text is not three dot-separated numbers
      */
@@ -61,7 +61,7 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     }
 
     /**
-     * Returns whether this version is the other one or newer.
+     * Returns whether this version is equal to or newer than another version.
      *
      * @param other the version to compare with
      * @return {@code true} if it is not older
@@ -71,8 +71,8 @@ public record KafkaVersion(int major, int minor, int patch) implements Comparabl
     }
 
     /**
-     * Returns whether two versions differ in their patch number only. Such an upgrade changes no protocol, no metadata and no feature
-     * level.
+     * Returns whether two versions differ in their patch number only. An upgrade between such versions does not change the protocol, the
+     * metadata or any feature level.
      *
      * @param other the version to compare with
      * @return {@code true} if major and minor are the same

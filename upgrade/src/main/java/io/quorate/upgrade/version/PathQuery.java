@@ -12,7 +12,7 @@ import java.util.OptionalInt;
  * @param nodes the release of each node, by node id
  * @param finalized the finalized feature levels; empty if they could not be read, which blocks the upgrade of a KRaft cluster
  * @param protocols the {@code inter.broker.protocol.version} that each broker uses, by node id; ZooKeeper mode only
- * @param maxLogDirs the largest number of log dirs of a broker; empty if not known
+ * @param maxLogDirs the largest number of log dirs on any broker; empty if not known
  */
 public record PathQuery(
         Era era,
@@ -30,7 +30,7 @@ public record PathQuery(
     /**
      * Returns the minor release that introduced an inter-broker protocol version.
      *
-     * @param protocol for example {@code 2.8-IV1} or {@code 2.8}
+     * @param protocol the protocol version, for example {@code 2.8-IV1} or {@code 2.8}
      * @return the minor release, or empty if the text is not a valid protocol version
      */
     public static Optional<ReleaseLine> protocolLine(String protocol) {
