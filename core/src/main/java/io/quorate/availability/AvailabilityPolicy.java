@@ -7,7 +7,7 @@ import java.util.Set;
  * The availability required while nodes are down. {@link RestartSafety} gives the same answer for the same state and policy.
  *
  * @param level the requirement for nodes and partitions
- * @param isrMargin in-sync replicas that must remain above {@code min.insync.replicas}, 0 or more
+ * @param isrMargin how many in-sync replicas each partition must keep in addition to {@code min.insync.replicas}; must not be negative
  * @param quorumRule the requirement for the metadata quorum
  * @param interruptibleTopics topics whose partitions may be offline, or refuse {@code acks=all}, while the nodes are down
  */
@@ -21,7 +21,7 @@ public record AvailabilityPolicy(Level level, int isrMargin, QuorumRule quorumRu
 
     /** The requirement for nodes and partitions, from weakest to strongest. Each level includes the previous ones. */
     public enum Level {
-        /** Every other node is up. */
+        /** All nodes are up, apart from those being stopped. */
         READY_FOR_REQUESTS,
         /** In addition, partitions that accept {@code acks=all} writes continue to do so, and all partitions keep a leader. */
         HEALTHY_PARTITIONS_STAY_HEALTHY,

@@ -14,9 +14,12 @@ public enum ConfigScope {
     TOPIC("TOPIC", "topicConfigs", "topic"),
     /** Brokers, by node id; {@link #EVERY_BROKER} denotes the cluster-wide defaults. */
     BROKER("BROKER", "brokerConfigs", "broker"),
-    /** Groups, by group id. Needs Kafka 3.8 and kafka-clients 4.0. The configs of groups that do not exist need Kafka 4.1 (KIP-1142). */
+    /**
+     * Groups, by group id. Needs Kafka 3.8 or later and kafka-clients 4.0 or later. Configs can also be set for a group that does not
+     * exist; listing such configs needs Kafka 4.1 or later (KIP-1142).
+     */
     GROUP("GROUP", "groupConfigs", "group"),
-    /** Client metrics subscriptions (KIP-714), by name. Needs Kafka 3.7. */
+    /** Client metrics subscriptions (KIP-714), by name. Needs Kafka 3.7 or later. */
     CLIENT_METRICS("CLIENT_METRICS", "clientMetricsConfigs", "client metrics subscription");
 
     /** The broker name that denotes the cluster-wide defaults. */
@@ -39,7 +42,7 @@ public enum ConfigScope {
      *
      * @param name the resource name in the backup
      * @return the resource that configs are read from and written to
-     * @throws IllegalStateException for groups, if kafka-clients is older than 4.0
+     * @throws IllegalStateException if this scope is {@link #GROUP} and kafka-clients is older than 4.0
      */
     public ConfigResource resource(String name) {
         if (this == GROUP && !ClientFeature.GROUP_CONFIGS.isAvailable()) {
@@ -53,7 +56,7 @@ public enum ConfigScope {
      * Returns a human-readable label for the configs of a resource.
      *
      * @param name the resource name in the backup
-     * @return for example {@code configs of broker 1}
+     * @return the label, for example {@code configs of broker 1}
      */
     public String subject(String name) {
         return this == BROKER && name.equals(EVERY_BROKER)

@@ -33,14 +33,14 @@ public final class HeldClaim implements AutoCloseable {
         return NONE;
     }
 
-    /** {@return its {@link io.quorate.cluster.Claim#id()}} */
+    /** {@return the {@linkplain io.quorate.cluster.Claim#id() id} of this claim} */
     public String id() {
         return lease == null ? "" : lease.id();
     }
 
     /**
-     * {@return a fencing token that increases with each claim in the claims topic} Your own data store can compare tokens to reject writes
-     * from a former holder.
+     * {@return a fencing token that increases with each new claim in the Kafka topic that stores the claims} Your own data store can
+     * compare tokens to reject writes from a former holder.
      */
     public long token() {
         return lease == null ? -1 : lease.token();

@@ -5,15 +5,15 @@ import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 
 /**
- * A problem with a setting.
+ * A problem with a client setting.
  *
  * @param rule the rule's id, as in docs/clients.md
  * @param severity the severity
  * @param key the config key, with a prefix such as {@code producer.} if the client is embedded in Streams; empty if the finding is not
  *     about a single key
  * @param seen the effective value, or the observed cluster state; secrets are hidden
- * @param reason the consequence
- * @param fix the remedy
+ * @param reason the consequence of the problem
+ * @param fix how to fix the problem
  */
 public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String fix)
         implements Finding {

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  *         .throwIfErrors();
  * }</pre>
  *
- * <p>An invalid configuration is reported as a finding, never as an exception. The audit opens no connections, resolves no
- * host names and shows no secrets. It parses the configuration with the kafka-clients on the class path, which may log the
- * settings at INFO level, without passwords. Immutable and thread-safe.
+ * <p>An invalid configuration is reported as a finding, never as an exception. The audit opens no connections, resolves no host names and
+ * shows no secrets. It parses the configuration with the kafka-clients library on the class path. That library may log the settings at INFO
+ * level, but does not log passwords. Immutable and thread-safe.
  *
  * <p>For Streams, the embedded producer and consumer are audited as well, and the keys of their findings begin with {@code producer.} and
  * {@code consumer.}. With spring-kafka on the class path, a missing {@code group.id} or {@code enable.auto.commit} is only a warning,
@@ -114,7 +114,7 @@ public final class ClientAudit {
      *
      * @param client one of {@link ClientConfigFile#clients()}
      * @return the report with all findings
-     * @throws IllegalArgumentException if this audit is for another role
+     * @throws IllegalArgumentException if the client's role differs from the role that this audit was built for
      */
     public AuditReport audit(ConfiguredClient client) {
         if (client.role() != role) {
@@ -218,7 +218,7 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets the goal that the configuration must meet. If not set, {@link ClientGoal#UNSTATED}.
+         * Sets the goal that the configuration must meet. The default is {@link ClientGoal#UNSTATED}.
          *
          * @param newGoal the goal
          * @return this builder
@@ -244,7 +244,7 @@ public final class ClientAudit {
          * Sets the topics that the client produces to or consumes from. If not set, all non-internal topics are checked. In that case, a
          * problem with a topic is an error only if the goal forbids data loss.
          *
-         * @param names their names; an empty set selects none
+         * @param names the topic names; an empty set selects none
          * @return this builder
          */
         public Builder topics(Set<String> names) {
@@ -289,8 +289,8 @@ public final class ClientAudit {
         }
 
         /**
-         * Declares that the client runs with a different class path, for example because its file is audited by a separate tool. If not
-         * set, a class that cannot be loaded from the audit's own class path is an error.
+         * Declares that the client runs with a different class path from the audit, for example because its config file is audited by a
+         * separate tool. If not set, a class that cannot be loaded from the audit's own class path is an error.
          *
          * @return this builder
          */

@@ -2,8 +2,8 @@
 package io.quorate.client;
 
 /**
- * Settings for consumers, by purpose. You choose where a group without committed offsets starts. If you pass the cluster
- * to the builder, the group uses the new consumer protocol when the brokers support it.
+ * Provides consumer settings for common use cases. You choose where a group without committed offsets starts. If you pass the observed
+ * cluster state to the returned builder, the group uses the new consumer protocol when the brokers support it.
  *
  * <pre>{@code
  * ClientConfig billing = ConsumerPreset.zeroLoss("k1:9092", "billing-1", "billing", OffsetReset.earliest())
@@ -20,7 +20,7 @@ public final class ConsumerPreset {
      * Returns settings that skip no record, provided that the application commits after processing.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param clientId the name in quotas, logs and metrics
+     * @param clientId the name that identifies the client in quotas, logs and metrics
      * @param groupId the consumer group id
      * @param reset where to start if the group has no committed offset
      * @return a builder with the settings of the preset, which you can override
@@ -35,7 +35,7 @@ public final class ConsumerPreset {
      * Returns settings that read only committed transactions. Commit offsets with {@code sendOffsetsToTransaction}.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param clientId the name in quotas, logs and metrics
+     * @param clientId the name that identifies the client in quotas, logs and metrics
      * @param groupId the consumer group id
      * @param reset where to start if the group has no committed offset
      * @return a builder with the settings of the preset, which you can override
@@ -50,7 +50,7 @@ public final class ConsumerPreset {
      * Returns settings with small polls and short fetch waits for low latency.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param clientId the name in quotas, logs and metrics
+     * @param clientId the name that identifies the client in quotas, logs and metrics
      * @param groupId the consumer group id
      * @param reset where to start if the group has no committed offset
      * @return a builder with the settings of the preset, which you can override
@@ -68,7 +68,7 @@ public final class ConsumerPreset {
      * Returns settings with large fetches for high throughput.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param clientId the name in quotas, logs and metrics
+     * @param clientId the name that identifies the client in quotas, logs and metrics
      * @param groupId the consumer group id
      * @param reset where to start if the group has no committed offset
      * @return a builder with the settings of the preset, which you can override

@@ -22,7 +22,7 @@ public record ConfigValue(String value, Source source) {
         STATIC_BROKER,
         /** Kafka's default value. */
         DEFAULT,
-        /** Another or an unknown source. */
+        /** The source is unknown, or is none of the above. */
         OTHER
     }
 

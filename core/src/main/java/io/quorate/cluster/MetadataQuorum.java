@@ -13,14 +13,15 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The controllers of a cluster and how far each has replicated the metadata log. The active controller is always the leader of this quorum.
- * In contrast, {@code Admin.describeCluster()} reports an arbitrary broker as the controller. A voter is identified by its node id and its
- * directory id. A controller whose disk was replaced is therefore listed as an observer, while its old directory id is still listed as a
- * voter.
+ * In contrast, {@code Admin.describeCluster()} reports an arbitrary broker as the controller.
+ *
+ * <p>A voter is identified by its node id and its directory id. A controller whose disk was replaced is therefore listed as an observer,
+ * while its old directory id is still listed as a voter.
  *
  * @param leadership the leader, its epoch and the high watermark
  * @param voters the controllers that vote
  * @param observers the nodes that replicate without voting: brokers, and controllers that are not voters
- * @param endpoints the endpoints of the voters, by node id; empty if the brokers do not report it (before Kafka 3.9)
+ * @param endpoints the endpoints of the voters, by node id; empty if the brokers do not report them (before Kafka 3.9)
  */
 public record MetadataQuorum(
         Leadership leadership,
@@ -64,7 +65,7 @@ public record MetadataQuorum(
     }
 
     /**
-     * Returns whether a node is currently a voter. A former voter that runs with a new disk is not.
+     * Returns whether a node is currently a voter. A former voter that runs with a new disk does not count as a voter.
      *
      * @param nodeId its node id
      * @return {@code true} if it is a voter, running or not
@@ -152,8 +153,9 @@ public record MetadataQuorum(
      * Returns whether a node has kept up with the leader.
      *
      * @param replica a voter or observer
-     * @param tolerance the maximum time behind the leader. Use at least 5 s for state that was read through {@code Admin}, although
-     *     {@code controller.quorum.fetch.timeout.ms} is 2 s by default
+     * @param tolerance the maximum time behind the leader. Use at least 5 s for state that was read through {@code Admin}. This is longer
+     *     than the default {@code controller.quorum.fetch.timeout.ms} of 2 s, because the reported timestamps are already slightly old when
+     *     they are read
      * @return {@code true} if the node is the leader or is known to be at most {@code tolerance} behind. Always {@code false} for a voter
      *     whose disk was replaced, however recently it was caught up
      */

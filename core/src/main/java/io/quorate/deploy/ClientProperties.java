@@ -10,7 +10,7 @@ public final class ClientProperties {
     private ClientProperties() {}
 
     /**
-     * Renders {@code client.properties}: {@code bootstrap.servers} and {@code security.protocol}.
+     * Renders {@code client.properties}, which contains {@code bootstrap.servers} and {@code security.protocol}.
      *
      * @param topology the cluster
      * @param network the network that the client is in, such as {@link Listener#INTERNAL}

@@ -12,11 +12,12 @@ import java.util.stream.Collectors;
 
 /**
  * Generates a Compose file with one {@code apache/kafka} service per node, and a properties file for each node. Each service formats its
- * storage if it is new, then execs the broker. The image's entry point is bypassed, because it formats storage only for static quorums and
- * discards the image's whole configuration if any {@code KAFKA_*} variable is set.
+ * storage if the storage is new, and then execs the broker. The image's entry point is bypassed, because it formats storage only for static
+ * quorums and discards the image's whole configuration if any {@code KAFKA_*} variable is set.
  *
- * <p>All nodes run on one machine, so this tests configurations, not availability. The ports of listeners outside the network
- * {@link Listener#INTERNAL} are published on the loopback address of that machine.
+ * <p>All nodes run on one machine, so the cluster is suitable for testing configurations, but not availability. Each listener in a topology
+ * belongs to a named network. If that network is not {@link Listener#INTERNAL}, the listener's port is published on the machine's loopback
+ * address.
  */
 public final class ComposeFile {
     private static final String CONFIG = "/etc/quorate/server.properties";
@@ -45,13 +46,14 @@ public final class ComposeFile {
     }
 
     /**
-     * Renders the files with another image. The image must contain the topology's Kafka release in {@code /opt/kafka}, and have the user
+     * Renders the files with a custom image. The image must contain the topology's Kafka release in {@code /opt/kafka}, and have the user
      * {@code appuser}, as a mirror of {@code apache/kafka} does.
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
-     * @param image such as {@code registry.example.com/apache/kafka}; without a tag or a digest, the tag is the topology's release
+     * @param image the image reference, such as {@code registry.example.com/apache/kafka}. If it has no tag or digest, the topology's Kafka
+     *     release is used as the tag
      * @return the files
-     * @throws IllegalArgumentException as {@link #of(ClusterTopology)} does, or if {@code image} is not an image reference
+     * @throws IllegalArgumentException in the same cases as {@link #of(ClusterTopology)}, or if {@code image} is not an image reference
      */
     public static List<RenderedFile> of(ClusterTopology topology, String image) {
         if (topology.quorum() == QuorumKind.ZOOKEEPER) {

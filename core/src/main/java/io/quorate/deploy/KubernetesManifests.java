@@ -14,15 +14,16 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Generates the Kubernetes manifests of a topology. Each combination of role and rack gets a StatefulSet and the properties of its pods.
- * The manifests also contain a headless Service for the nodes, a Service for clients, disruption budgets and network policies.
+ * Generates the Kubernetes manifests of a topology. Each combination of role and rack gets a StatefulSet and a Kafka properties file for
+ * each of its pods. The manifests also contain a headless Service for the nodes, a Service for clients, disruption budgets and network
+ * policies.
  *
  * <p>Node ids are written into the files, not computed at startup: each pod has its own properties file, named after the pod. Pods are
  * replaced only when they are deleted ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
  *
  * <p>If the topology results from {@link ClusterTopology#changeFrom}, each added node has a StatefulSet of its own. If the change removes
  * nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet. Applying the file
- * makes Kubernetes stop their pods.
+ * makes Kubernetes stop the pods of the removed nodes.
  *
  * <p>The pods meet the Pod Security Standard "restricted". They also declare the resources that are required by a ResourceQuota on CPU
  * requests and on memory. A quota on {@code limits.cpu} needs {@link Builder#milliCpuLimit(int)}.
@@ -122,13 +123,14 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Sets the image of the Kafka container and of the init container that formats the storage. If not set, {@code apache/kafka}. The
-         * image must contain the topology's Kafka release in {@code /opt/kafka}, and run as user 1000, as a mirror of {@code apache/kafka}
-         * does.
+         * Sets the image of the Kafka container and of the init container that formats the storage. The default is {@code apache/kafka}.
+         * The image must contain the topology's Kafka release in {@code /opt/kafka}, and run as user 1000, as a mirror of
+         * {@code apache/kafka} does.
          *
-         * @param reference such as {@code registry.example.com/apache/kafka}; without a tag or a digest, the tag is the topology's release
+         * @param reference the image reference, such as {@code registry.example.com/apache/kafka}. If it has no tag or digest, the
+         *     topology's Kafka release is used as the tag
          * @return this builder
-         * @throws IllegalArgumentException if it is not an image reference
+         * @throws IllegalArgumentException if the value is not an image reference
          */
         public Builder image(String reference) {
             this.image = Images.reference(reference, topology);
@@ -136,7 +138,7 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Sets the namespace. If not set, {@code kafka}.
+         * Sets the namespace. The default is {@code kafka}.
          *
          * @param name the namespace
          * @return this builder
@@ -150,7 +152,7 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Sets the size of each log dir's volume. If not set, {@code 100Gi}.
+         * Sets the size of each log dir's volume. The default is {@code 100Gi}.
          *
          * @param quantity a Kubernetes resource quantity
          * @return this builder
@@ -179,9 +181,9 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Sets the memory of a pod. A quarter is used for the heap, and the rest is left for the page cache. If not set, 4096 MiB.
+         * Sets the memory of a pod. A quarter is used for the heap, and the rest is left for the page cache. The default is 4096 MiB.
          *
-         * @param mebibytes at least 1024
+         * @param mebibytes the memory in MiB; must be at least 1024
          * @return this builder
          */
         public Builder memoryMebibytes(int mebibytes) {
@@ -193,9 +195,9 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Sets the CPUs that a pod requests. If not set, 1000, which is one CPU.
+         * Sets the CPU request of a pod, in thousandths of a CPU. The default is 1000, which is one CPU.
          *
-         * @param thousandths thousandths of a CPU
+         * @param thousandths the request in thousandths of a CPU
          * @return this builder
          */
         public Builder milliCpus(int thousandths) {
@@ -207,9 +209,9 @@ public final class KubernetesManifests {
          * Sets the CPU limit of a pod, which a ResourceQuota on {@code limits.cpu} requires. If not set, there is no limit, because
          * throttling delays a broker's requests and heartbeats.
          *
-         * @param thousandths thousandths of a CPU, at least {@link #milliCpus(int)}
+         * @param thousandths the limit in thousandths of a CPU; must be at least the request that is set with {@link #milliCpus(int)}
          * @return this builder
-         * @throws IllegalArgumentException if it is not positive
+         * @throws IllegalArgumentException if the limit is not positive
          */
         public Builder milliCpuLimit(int thousandths) {
             if (thousandths < 1) {

@@ -7,7 +7,7 @@ import io.quorate.internal.text.Text;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Something that the caller asked for, such as the configs of a topic or a group, does not exist or could not be read. */
+/** Thrown if something that the caller asked for, such as the configs of a topic or a group, does not exist or could not be read. */
 public final class ClusterReadException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
@@ -27,7 +27,7 @@ public final class ClusterReadException extends KafkaOperationException {
     /**
      * Creates an exception for several failed reads.
      *
-     * @param gaps the failed reads, each with its reason; at least one
+     * @param gaps the failed reads, each with its reason; must not be empty
      */
     public ClusterReadException(List<Gap> gaps) {
         super(Reasons.concat(message(gaps.get(0)), Text.more(gaps.size() - 1, "; ")), null);

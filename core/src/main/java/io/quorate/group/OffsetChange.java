@@ -16,10 +16,11 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record OffsetChange(TopicPartition partition, OptionalLong from, long to, long logStart, long logEnd) {
     /**
-     * Returns how many offsets the reset skips that are still in the log. The number of records may be lower, because compaction and
-     * transactions leave offsets without a record. If the group has no committed offset, the count begins at the log start offset.
+     * Returns how many offsets the reset skips. Only offsets that are still in the log are counted. The number of records may be lower,
+     * because compaction and transactions leave offsets without a record. If the group has no committed offset, the count begins at the log
+     * start offset.
      *
-     * @return 0 or more
+     * @return the number of skipped offsets; 0 or more
      */
     public long skipped() {
         long begin = Math.max(0, Math.max(from.orElse(logStart), logStart));
@@ -31,7 +32,7 @@ public record OffsetChange(TopicPartition partition, OptionalLong from, long to,
         return Math.max(0, Math.min(from.orElse(to), logEnd < 0 ? Long.MAX_VALUE : logEnd) - to);
     }
 
-    /** {@return one human-readable line} */
+    /** {@return the change as one human-readable line} */
     public String describe() {
         String before = from.isPresent() ? String.valueOf(from.getAsLong()) : "no commit";
         String effect = skipped() > 0

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param nodeId the broker id
  * @param partitions how many of its replicas are out of sync
  * @param lasting how long it has been observed with out-of-sync replicas; zero on the first poll
- * @param missingBytes the bytes by which its replicas are behind, based on log dir sizes; zero if unknown
+ * @param missingBytes how many bytes its replicas are behind, based on log dir sizes; zero if unknown
  * @param causes the likely causes; at least one
  */
 public record BehindBroker(int nodeId, int partitions, Duration lasting, long missingBytes, Set<Cause> causes) {
@@ -40,7 +40,7 @@ public record BehindBroker(int nodeId, int partitions, Duration lasting, long mi
         THROTTLED("is limited by a replication throttle", "Remove or raise the throttle."),
         /** The partition is being reassigned, and this replica is not one of those being added. */
         REASSIGNMENT("is part of a reassignment", "Wait for the reassignment to complete, or check why it is stuck."),
-        /** The replica is much smaller than the others and is catching up. */
+        /** The replica is much smaller than the partition's other replicas and is catching up. */
         FAR_BEHIND(
                 "has a large backlog to replicate",
                 "Wait; if the lag does not shrink, check the disk and the network."),

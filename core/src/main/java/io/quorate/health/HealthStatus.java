@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-/** The overall health of a cluster, from best to worst. */
+/** The overall health of a cluster. The constants are ordered from best to worst. */
 public enum HealthStatus {
     /** All required state was read, and no problem was found. */
     HEALTHY,

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Ready-made conditions to wait for: brokers online, ISRs full, topics created. */
+/** Ready-made conditions to wait for, such as brokers being online, ISRs being full or topics having been created. */
 public final class ClusterConditions {
     private ClusterConditions() {}
 
     /**
-     * Returns a condition that the given brokers are registered and not fenced. It needs no {@link Section}, because brokers are always
-     * read.
+     * Returns a condition that holds when the given brokers are registered and not fenced. It needs no {@link Section}, because brokers are
+     * always read.
      *
      * @param nodeIds the broker ids
      * @return the condition
@@ -36,10 +36,10 @@ public final class ClusterConditions {
     }
 
     /**
-     * Returns a condition that the given topics exist. Needs {@link Section#TOPICS}.
+     * Returns a condition that holds when the given topics exist. Needs {@link Section#TOPICS}.
      *
-     * <p>A topic that was just created is not known to every broker at once. {@link #everyIsrFull} ignores a topic that is not listed yet,
-     * so wait for both conditions.
+     * <p>A topic that was just created is not immediately known to every broker. {@link #everyIsrFull} ignores a topic that is not listed
+     * yet, so wait for both conditions.
      *
      * @param names the topic names
      * @return the condition
@@ -56,9 +56,9 @@ public final class ClusterConditions {
     }
 
     /**
-     * Returns a condition that every partition of the selected topics has a leader and a full ISR. Needs {@link Section#TOPICS}.
+     * Returns a condition that holds when every partition of the selected topics has a leader and a full ISR. Needs {@link Section#TOPICS}.
      *
-     * @param topics tests a topic name
+     * @param topics a predicate that selects topics by name
      * @return the condition
      */
     public static ClusterCondition everyIsrFull(Predicate<String> topics) {
@@ -78,7 +78,7 @@ public final class ClusterConditions {
     }
 
     /**
-     * Returns a condition that the given nodes are voters and the metadata quorum has a leader. Needs {@link Section#QUORUM}.
+     * Returns a condition that holds when the given nodes are voters and the metadata quorum has a leader. Needs {@link Section#QUORUM}.
      *
      * @param nodeIds the node ids
      * @return the condition
@@ -99,7 +99,7 @@ public final class ClusterConditions {
         };
     }
 
-    /** {@return a condition that no partition is being reassigned} Needs {@link Section#REASSIGNMENTS}. */
+    /** {@return a condition that holds when no partition is being reassigned} Needs {@link Section#REASSIGNMENTS}. */
     public static ClusterCondition noReassignment() {
         return state -> {
             List<String> missing = gaps(state.reassignments());

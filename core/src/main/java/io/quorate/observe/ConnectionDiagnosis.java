@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a Kafka client can connect with its settings, and if not, why and what to change.
+ * Reports whether a Kafka client can connect with its settings. If it cannot, the diagnosis says why and what to change.
  *
  * <pre>{@code
  * ConnectionDiagnosis diagnosis = ConnectionDiagnosis.of(producerSettings);
@@ -77,7 +77,7 @@ public final class ConnectionDiagnosis implements OperationResult {
 
     /**
      * {@return the diagnosis; see {@link #of(Map)}}
-     * @param settings the settings of a Kafka client, including their defaults
+     * @param settings the settings of a Kafka client; the defaults of the {@code Properties} object are read too
      */
     public static ConnectionDiagnosis of(Properties settings) {
         Map<String, Object> all = new HashMap<>();
@@ -108,13 +108,16 @@ public final class ConnectionDiagnosis implements OperationResult {
         }
     }
 
-    /** {@return whether a bootstrap server and every advertised address work} */
+    /** {@return whether the test passed for at least one bootstrap server and for every advertised address} */
     @Override
     public boolean isSuccess() {
         return problem == null;
     }
 
-    /** {@return whether every bootstrap server fails in a way that waiting does not cure, such as a refused login or the wrong protocol} */
+    /**
+     * {@return whether every bootstrap server fails with an error that waiting will not resolve, such as a refused login or the wrong
+     * protocol}
+     */
     public boolean isDefinite() {
         return definite;
     }

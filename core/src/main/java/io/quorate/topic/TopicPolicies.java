@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * TopicReport report = policies.validate(state);
  * }</pre>
  *
- * <p>Patterns do not apply to a topic that is declared by name. If several patterns match a topic, all apply. If names are
- * {@linkplain Builder#owned owned}, patterns and rules apply only to those names. A {@linkplain TopicDrift drift} is a difference between a
- * topic and its declaration. Immutable and thread-safe.
+ * <p>Patterns do not apply to a topic that is declared by name. If several patterns match a topic, all apply. A declaration can list the
+ * topic names and prefixes that it manages, which are called its {@linkplain Builder#owned owned} names. Its patterns and rules then apply
+ * only to topics with those names. A {@linkplain TopicDrift drift} is a difference between a topic and its declaration. Immutable and
+ * thread-safe.
  */
 public final class TopicPolicies {
     private final List<TopicPolicy> policies;
@@ -63,7 +64,7 @@ public final class TopicPolicies {
         this.ownTopicsOnly = builder.ownTopicsOnly;
     }
 
-    /** {@return a builder without policies and rules} */
+    /** {@return a builder with no policies or rules} */
     public static Builder builder() {
         return new Builder();
     }
@@ -167,7 +168,7 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy in which an owned topic that exists but is not declared is a violation.
+     * Returns a copy that reports a violation for each existing topic that has an owned name but is not declared.
      *
      * @param names the owned names; used only if these policies own none
      * @return policies with the same rules and cluster id
@@ -186,7 +187,7 @@ public final class TopicPolicies {
 
     /**
      * Returns a copy whose start-up check fails only if a topic is unusable or less durable than declared. The previous version of an
-     * application can then still start after a newer version has, for example, shortened a retention.
+     * application can then still start after a newer version has, for example, shortened a topic's retention.
      *
      * <p>The check still fails if a topic is missing, unreachable or recreated, or if access to it is denied. It fails if a topic has fewer
      * replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy. It fails if a topic's
@@ -326,10 +327,11 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns whether validation needs to describe a topic. Other topics are skipped, which saves time and ACLs.
+     * Returns whether validation needs to describe a topic. Other topics are skipped, which saves time and requires fewer ACLs.
      *
      * @param topic the topic name
-     * @return {@code true} if it is owned, a policy or a rule applies to it, or its name collides with a declared one
+     * @return {@code true} if the topic has an owned name, if a policy or a rule applies to it, or if its name differs from a declared name
+     *     only in '.' and '_'
      */
     public boolean concerns(String topic) {
         return foldedNames.contains(TopicNames.folded(topic))
@@ -378,7 +380,7 @@ public final class TopicPolicies {
         }
 
         /**
-         * Sets the rules for all topics. Default: none.
+         * Sets the rules for all topics. By default, there are no rules.
          *
          * @param all the rules
          * @return this builder
@@ -389,8 +391,8 @@ public final class TopicPolicies {
         }
 
         /**
-         * Sets the owned names. Patterns and rules then apply only to these, and an undeclared topic with such a name
-         * is a drift. By default, patterns and rules apply to all topics.
+         * Sets the owned names, which are the topic names and prefixes that this declaration manages. Patterns and rules then apply only to
+         * topics with these names, and an undeclared topic with such a name is a drift. By default, patterns and rules apply to all topics.
          *
          * @param names the names
          * @return this builder
@@ -412,7 +414,8 @@ public final class TopicPolicies {
         }
 
         /**
-         * Restricts the policies to one cluster: on any other, nothing is validated or changed. Default: any cluster.
+         * Restricts the policies to one cluster. On any other cluster, nothing is validated or changed. By default, the policies apply to
+         * any cluster.
          *
          * @param id the cluster id
          * @return this builder
@@ -426,8 +429,8 @@ public final class TopicPolicies {
          * Builds the policies.
          *
          * @return immutable policies
-         * @throws IllegalArgumentException if two names are equal or collide in Kafka, or a policy violates the rules;
-         *     the message lists every reason
+         * @throws IllegalArgumentException if two topic names are equal or collide (differ only in '.' and '_'), or if a policy violates
+         *     the rules; the message lists every reason
          */
         public TopicPolicies build() {
             List<TopicPolicy> patterns =

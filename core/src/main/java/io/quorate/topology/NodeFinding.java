@@ -4,7 +4,7 @@ package io.quorate.topology;
 import io.quorate.internal.text.Text;
 import java.util.List;
 
-/** A risk in the nodes of a topology, their addresses or their properties. */
+/** A risk that concerns the nodes of a topology, their addresses or their properties. */
 public sealed interface NodeFinding extends TopologyFinding
         permits NodeFinding.RackMissing,
                 NodeFinding.EphemeralStorage,
@@ -94,7 +94,7 @@ public sealed interface NodeFinding extends TopologyFinding
      * Clients in a network can reach only some of the brokers.
      *
      * @param network the network
-     * @param nodeIds the brokers without a host there
+     * @param nodeIds the brokers that have no host name in that network
      */
     record UnreachableBrokers(String network, List<Integer> nodeIds) implements NodeFinding {
         /** Copies the list. */

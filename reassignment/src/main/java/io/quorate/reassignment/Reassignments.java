@@ -51,17 +51,18 @@ import org.apache.kafka.common.TopicPartition;
  * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofDays(3)).requireSuccess();
  * }</pre>
  *
- * <p>Each setting returns a new instance, and applies to both reassignment plans and {@linkplain DurabilityPlan durability plans}. For
- * timeouts and other settings, use {@link ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take
- * the same plans.
+ * <p>Each method that changes a setting returns a new instance. The settings apply to both reassignment plans and
+ * {@linkplain DurabilityPlan durability plans}. For timeouts and other settings, use {@link ReassignmentExecutor#builder(Quorate)} or
+ * {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
  *
- * <p>A broker can have a different retention time, retention size or cleanup policy than a partition's leader. If the broker would
+ * <p>A broker's retention time, retention size or cleanup policy can differ from that of a partition's leader. If the broker would
  * therefore delete records that the leader keeps, a plan that gives the broker a replica or leadership is refused. To accept the loss, use
- * {@link ReassignmentRequest.Builder#allowDataLossOn}. If the broker would delete no existing record, the plan only has a warning.
- * Unreadable configs or offsets do not make this check fail. A run (one execution of a plan) repeats the check while it moves replicas,
- * using configs that are up to a minute old. If the check fails, the run cancels its reassignments and stops. A rollback is not checked.
+ * {@link ReassignmentRequest.Builder#allowDataLossOn}. If the settings would delete records sooner, but no existing record is affected yet,
+ * the plan has a warning and is not refused. Configs or offsets that cannot be read do not cause this retention check to fail. A run
+ * (one execution of a plan) repeats the check while it moves replicas, using configs that are up to a minute old. If the check fails, the
+ * run cancels its reassignments and stops. A rollback is not checked.
  *
- * <p>Needs Kafka 2.4. Immutable and thread-safe.
+ * <p>Needs Kafka 2.4 or later. Immutable and thread-safe.
  */
 public final class Reassignments {
     private final Quorate quorate;
@@ -84,9 +85,10 @@ public final class Reassignments {
     }
 
     /**
-     * Sets how much each broker may send and receive for the moves. If not set, nothing is throttled.
+     * Sets the maximum rate at which each broker may send and receive data for the moves. If not set, nothing is throttled.
      *
-     * @param rate at least 1 MB/s, and above the write rate of the moving partitions times their replication factor
+     * @param rate the throttle rate, which must be at least 1 MB/s. It must also exceed the write rate of the moving partitions multiplied
+     *     by their replication factor
      * @return a copy with this setting
      */
     public Reassignments throttle(DataRate rate) {
@@ -119,7 +121,7 @@ public final class Reassignments {
     }
 
     /**
-     * Sets the hours in which runs may change the cluster. If not set, all day.
+     * Sets the hours in which runs may change the cluster. By default, runs may change it at any time.
      *
      * @param window the allowed hours. Outside these hours, a run starts no move, and throttles its moves in progress even if
      *     {@link #throttle(DataRate)} was not called
@@ -131,7 +133,8 @@ public final class Reassignments {
     }
 
     /**
-     * Sets how much is copied at the same time, for example only one topic at a time. If not set, {@link AdmissionLimits#defaults()}.
+     * Limits how much data is copied at the same time, for example only one topic at a time. The default is
+     * {@link AdmissionLimits#defaults()}.
      *
      * @param limits the limits
      * @return a copy with this setting
@@ -154,7 +157,7 @@ public final class Reassignments {
     }
 
     /**
-     * Reads the cluster and plans with a topic filter or custom limits. Changes nothing.
+     * Reads the cluster and plans the moves for a request, which can add a topic filter or custom limits to a goal. Changes nothing.
      *
      * @param request the goal, the topics that may move, and the constraints
      * @return the moves and their reasons; a plan that cannot be executed has {@link ReassignmentPlan#problems}
@@ -171,8 +174,8 @@ public final class Reassignments {
 
     /**
      * Reads the cluster and plans how to make it survive the loss of a broker. The plan changes controllers, replicas and
-     * {@code min.insync.replicas} in a safe order. Changes nothing. If a node that the policy retires still seems to run, this method waits
-     * up to 10 s, because Kafka takes that long to notice that a node has stopped.
+     * {@code min.insync.replicas} in a safe order. Changes nothing. The policy can name nodes that have been permanently removed. If such a
+     * node still appears to be running, this method waits up to 10 s, because Kafka takes that long to notice that a node has stopped.
      *
      * @param policy how durable the cluster should be; the defaults are 3 replicas, 2 of them in sync, and 3 controllers
      * @return the steps; a plan that cannot be executed has {@link DurabilityPlan#problems}
@@ -204,7 +207,7 @@ public final class Reassignments {
      *     completely, or if the retention or cleanup policy of a receiving broker would delete existing records
      * @throws io.quorate.result.PlanChangedException if a partition or a receiving broker has changed, or the moves no longer reach the
      *     goal
-     * @throws IllegalArgumentException if it is not the JSON of an executable reassignment plan
+     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable reassignment plan
      */
     public ReassignmentPlan restorePlan(String json) {
         return StoredPlan.restore(json, quorate.observe(), this::oldestRecords);
@@ -216,8 +219,8 @@ public final class Reassignments {
      * @param json the result of {@link DurabilityPlan#toJson()}
      * @return the plan, which has problems if it cannot be run. Otherwise, its fingerprint is unchanged unless one of its topics was
      *     deleted
-     * @throws io.quorate.result.PlanChangedException if the policy now needs other steps
-     * @throws IllegalArgumentException if it is not the JSON of an executable durability plan
+     * @throws io.quorate.result.PlanChangedException if the policy now needs different steps from those in the stored plan
+     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable durability plan
      */
     public DurabilityPlan restoreDurabilityPlan(String json) {
         DurabilityPlan plan = DurabilityPlanner.following(json).plan(quorate.observe(), this::oldestRecords);
@@ -236,7 +239,8 @@ public final class Reassignments {
      * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
      * @throws IllegalArgumentException if a throttle is below 1 MB/s
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal
-     * @throws io.quorate.claim.ClaimException if another tool has locked a broker of the plan, or the locks cannot be read
+     * @throws io.quorate.claim.ClaimException if another tool has a claim (an expiring lock) on a broker in the plan, or the claims cannot
+     *     be read
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public ReassignmentExecution start(ReassignmentPlan plan) {
@@ -265,18 +269,20 @@ public final class Reassignments {
 
     /**
      * Resumes an unfinished run, using only the {@linkplain #journal journal}. A run is unfinished if it failed, its process was killed, or
-     * its handle was {@linkplain ReassignmentExecution#close closed} early. The run keeps its goal, its id and any moves that it redirected
-     * to other brokers. A run that was being cancelled continues its rollback. The run also keeps its throttle and time window, unless this
-     * instance sets new ones. The {@linkplain #limits(AdmissionLimits) limits} always come from this instance. To abandon the run, or to
-     * continue after an {@code INCOMPLETE} result, make a new plan. This method throws the same exceptions as
-     * {@link #start(ReassignmentPlan)}.
+     * its handle was {@linkplain ReassignmentExecution#close closed} early.
+     *
+     * <p>The resumed run keeps its goal, its id and any moves that it redirected to other brokers. A run that was being cancelled continues
+     * its rollback. The run also keeps its throttle and time window, unless this instance sets new ones. The
+     * {@linkplain #limits(AdmissionLimits) limits} always come from this instance. To abandon the run, or to continue after an
+     * {@code INCOMPLETE} result, make a new plan. This method throws the same exceptions as {@link #start(ReassignmentPlan)}.
      *
      * <p>If {@linkplain io.quorate.claim.Claims claims} (expiring locks) are enabled, a run claims its brokers, so that other Quorate tools
      * leave them alone. This method blocks until the claims of a killed process have expired, which takes up to 30 s by default.
      * {@code start} blocks in the same way while the journal has an unfinished run. Both methods throw {@code ClaimException} if a
      * conflicting claim is renewed during the wait, or expires in more than 5 minutes.
      *
-     * <p>If there is no run to resume, this method cleans up the throttles and cordons that earlier runs had to leave on offline brokers.
+     * <p>If there is no run to resume, this method cleans up the throttles and {@code cordoned.log.dirs} settings that earlier runs had to
+     * leave on offline brokers.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
@@ -331,13 +337,15 @@ public final class Reassignments {
      * ReassignmentExecution#cancel()}.
      *
      * <p>A reassignment is not cancelled if its target replicas have changed since it was listed, or if fewer than
-     * {@code min.insync.replicas} of the original replicas are in sync. No throttle is changed; the result lists the throttles that remain.
-     * Needs {@code ALTER} on the cluster and {@code DESCRIBE} on the topics, and uses {@code DESCRIBE_CONFIGS} on the cluster and the
-     * topics.
+     * {@code min.insync.replicas} of the original replicas are in sync. With too few original replicas in sync, a cancellation would block
+     * producers, or cause an unclean leader election if the topic allows one. If {@code min.insync.replicas} cannot be read, all original
+     * replicas must be in sync.
      *
-     * <p>With too few original replicas in sync, a cancellation would block producers, or cause an unclean leader election if the topic
-     * allows one. If {@code min.insync.replicas} cannot be read, all original replicas must be in sync. Kafka does not restore the order of
-     * the original replicas. With ZooKeeper, Kafka 2.6 to 3.4.0 leaves the cancelled copies on disk (KAFKA-13972).
+     * <p>A cancellation changes no throttle; the result lists the throttles that remain. Kafka does not restore the order of the original
+     * replicas. With ZooKeeper, Kafka 2.6 to 3.4.0 leaves the cancelled copies on disk (KAFKA-13972).
+     *
+     * <p>The principal needs {@code ALTER} on the cluster and {@code DESCRIBE} on the topics. This method also reads configs if the
+     * principal has {@code DESCRIBE_CONFIGS} on the cluster and the topics.
      *
      * @param reassignments entries from {@link #list()}; if empty, nothing is cancelled
      * @return the cancelled reassignments, and the reasons why the others were not cancelled
@@ -349,8 +357,9 @@ public final class Reassignments {
     }
 
     /**
-     * Cancels the reassignments of a JSON file that are in progress, like {@code kafka-reassign-partitions.sh --cancel}, with the checks of
-     * {@link #cancel(Collection)}. Completed reassignments are not rolled back, and moves between the log dirs of a broker continue.
+     * Cancels the ongoing reassignments that are listed in a JSON file, like {@code kafka-reassign-partitions.sh --cancel}. This method
+     * makes the same checks as {@link #cancel(Collection)}. Completed reassignments are not rolled back, and moves between the log dirs of
+     * a broker continue.
      *
      * @param assignment the file that was executed
      * @return the cancelled reassignments, and the reasons why the others were not cancelled
@@ -362,7 +371,7 @@ public final class Reassignments {
     }
 
     /**
-     * Checks that the partitions of a JSON file have the replicas, replica order and log dirs that it specifies, like
+     * Checks that the partitions listed in a JSON file have the replicas, replica order and log dirs that it specifies, like
      * {@code kafka-reassign-partitions.sh --verify}. Changes nothing: unlike the script, it removes no throttle.
      *
      * @param assignment the file that was executed

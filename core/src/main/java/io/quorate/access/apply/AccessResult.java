@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of a reconciliation: the drifts found, the changes made and the remaining drifts.
+ * The result of a reconciliation: the drifts found, the changes made and the remaining drifts. A drift is a difference between the cluster
+ * and the policy.
  *
  * @param before the drifts before the changes
  * @param changes the planned changes
@@ -45,7 +46,7 @@ public record AccessResult(
         return after.isAsDeclared();
     }
 
-    /** {@return a {@link PlanReport} entry with the outcome of each difference, including differences that appeared during the run} */
+    /** {@return one {@link PlanReport} entry for each drift and its outcome, including drifts that appeared during the run} */
     public List<PlanReport.Entry> explain() {
         Map<AccessStep, Decision> outcomes = new HashMap<>();
         results.forEach(result -> outcomes.put(

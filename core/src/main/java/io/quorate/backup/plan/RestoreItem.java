@@ -13,7 +13,7 @@ import org.apache.kafka.common.acl.AclBinding;
  * by their descriptions.
  */
 public sealed interface RestoreItem {
-    /** {@return the restore section that it belongs to} */
+    /** {@return the restore section that this item belongs to} */
     RestoreSection section();
 
     /** {@return a human-readable label, for example {@code topic orders}} */
@@ -99,7 +99,7 @@ public sealed interface RestoreItem {
      * The password of a SCRAM user.
      *
      * @param user the name of the user
-     * @param mechanism for example {@code SCRAM-SHA-512}
+     * @param mechanism the SCRAM mechanism, for example {@code SCRAM-SHA-512}
      */
     record OfScramUser(String user, String mechanism) implements RestoreItem {
         @Override

@@ -23,7 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Plans and applies the abort of transactions that were left open.
+ * Aborts transactions that were left open. You first make a plan, and then apply it.
  *
  * <pre>{@code
  * List<OpenTransaction> hanging = OpenTransactions.using(admin).observe().orElseThrow().stream()
@@ -35,8 +35,10 @@ import org.apache.kafka.common.KafkaException;
  * transactions.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>Needs Kafka 3.0. Aborting a hanging transaction needs {@code CLUSTER_ACTION} on the cluster. Aborting any other transaction needs
- * {@code WRITE} on its transactional id. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Needs Kafka 3.0 or later. Aborting a hanging transaction needs {@code CLUSTER_ACTION} on the cluster. Aborting any other transaction
+ * needs {@code WRITE} on its transactional id.
+ *
+ * <p>Thread-safe. The caller owns the {@code Admin} client and closes it.
  */
 public final class TransactionChanges {
     private final AdminCalls calls;
@@ -48,7 +50,7 @@ public final class TransactionChanges {
     /**
      * Returns an instance with a call timeout of 10 s.
      *
-     * @param admin a client of the cluster; the caller closes it
+     * @param admin an admin client for the cluster; the caller closes it
      * @return the instance
      */
     public static TransactionChanges using(Admin admin) {
@@ -58,20 +60,20 @@ public final class TransactionChanges {
     /**
      * Returns an instance with the given call timeout.
      *
-     * @param admin a client of the cluster; the caller closes it
+     * @param admin an admin client for the cluster; the caller closes it
      * @param callTimeout the timeout of each call
      * @return the instance
-     * @throws IllegalArgumentException if the timeout is not more than zero
+     * @throws IllegalArgumentException if the timeout is not positive
      */
     public static TransactionChanges using(Admin admin, Duration callTimeout) {
         return new TransactionChanges(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)));
     }
 
     /**
-     * Plans the abort of transactions. Changes nothing.
+     * Makes a plan to abort the given transactions. Changes nothing.
      *
      * @param chosen the transactions to abort
-     * @return the plan, with every reason to refuse it
+     * @return the plan, which lists any problems that prevent it from being applied
      */
     public TransactionPlan plan(List<OpenTransaction> chosen) {
         TransactionPlan plan = TransactionPlan.of(chosen);
@@ -79,11 +81,11 @@ public final class TransactionChanges {
     }
 
     /**
-     * Like {@link #plan}, but also aborts transactions whose state on the coordinator is {@link OpenTransaction.Standing#UNKNOWN}. Use this
-     * method if a coordinator is permanently lost. If that coordinator had already decided to commit a transaction, that transaction ends
-     * up committed in some partitions and aborted in others.
+     * Like {@link #plan}, but the plan also includes transactions whose state on the coordinator is
+     * {@link OpenTransaction.Standing#UNKNOWN}. Use this method if a coordinator is permanently lost. If that coordinator had already
+     * decided to commit a transaction, that transaction ends up committed in some partitions and aborted in others.
      *
-     * @param chosen the transactions to end
+     * @param chosen the transactions to abort
      * @return the plan
      */
     public TransactionPlan planDespiteUnknown(List<OpenTransaction> chosen) {

@@ -21,7 +21,7 @@ import java.util.SortedMap;
  * records of an aborted transaction.
  *
  * @param ends the transactions to abort
- * @param problems the reasons to refuse the plan; empty if it can be applied
+ * @param problems the reasons why the plan cannot be applied; empty if it can be applied
  */
 public record TransactionPlan(List<OpenTransaction> ends, List<String> problems) implements Plan {
     /** Copies the lists. */

@@ -62,7 +62,7 @@ public final class BrokerProbe implements AutoCloseable {
     /**
      * Returns a builder.
      *
-     * @param clientConfigs how to reach the cluster: {@code bootstrap.servers} and security; the rest is set by the probe
+     * @param clientConfigs {@code bootstrap.servers} and any security settings; the probe sets all other client configs
      * @return the builder
      */
     public static Builder builder(Map<String, Object> clientConfigs) {
@@ -71,7 +71,7 @@ public final class BrokerProbe implements AutoCloseable {
 
     /**
      * Creates the probe topic, or adds partitions for new brokers. Changes nothing if each online broker has its partition. Call it once,
-     * and again after brokers were added.
+     * and again after you add brokers.
      *
      * @return a human-readable summary of the changes
      * @throws ProbeTopicException if the topic could not be created
@@ -85,8 +85,8 @@ public final class BrokerProbe implements AutoCloseable {
     }
 
     /**
-     * Sends a record through each online broker and reads it back. Blocks for a few timeouts at most. The first run opens the connections,
-     * so it takes longer.
+     * Sends a record through each online broker and reads it back. This method blocks for at most a few times the configured
+     * {@linkplain Builder#timeout timeout}. The first run opens the connections, so it takes longer.
      *
      * @return a result for each online broker
      * @throws OperationInterruptedException if the thread is interrupted
@@ -245,7 +245,7 @@ public final class BrokerProbe implements AutoCloseable {
         }
 
         /**
-         * Sets the topic. If not set, {@code quorate-probe}.
+         * Sets the topic. The default is {@code quorate-probe}.
          *
          * @param name the topic name; no other client should write to the topic
          * @return this builder
@@ -256,11 +256,11 @@ public final class BrokerProbe implements AutoCloseable {
         }
 
         /**
-         * Sets how long a record may take to be written and read back. If not set, 5 s.
+         * Sets how long a record may take to be written and read back. The default is 5 s.
          *
-         * @param longest at least 100 ms
+         * @param longest the timeout; must be at least 100 ms
          * @return this builder
-         * @throws IllegalArgumentException if it is shorter
+         * @throws IllegalArgumentException if the timeout is less than 100 ms
          */
         public Builder timeout(Duration longest) {
             if (longest.compareTo(Duration.ofMillis(100)) < 0) {
@@ -271,7 +271,7 @@ public final class BrokerProbe implements AutoCloseable {
         }
 
         /**
-         * Sets the clock. If not set, {@link Time#system()}.
+         * Sets the clock. The default is {@link Time#system()}.
          *
          * @param clock the clock
          * @return this builder

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  * The result of one run of the probe.
  *
  * @param at the start time of the run
- * @param answers a result for each broker, by node id; empty if the probe could not start
+ * @param answers a result for each online broker, in order of node id; empty if the probe could not start
  * @param problem why the probe could not start, for example that its topic does not exist; empty if the probe started
  */
 public record ProbeReport(Instant at, List<BrokerAnswer> answers, Optional<String> problem) {

@@ -3,7 +3,7 @@ package io.quorate.health.probe;
 
 import io.quorate.error.KafkaOperationException;
 
-/** The topic of a probe could not be created. */
+/** Thrown if the topic that a {@link BrokerProbe} writes to could not be created. */
 public final class ProbeTopicException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

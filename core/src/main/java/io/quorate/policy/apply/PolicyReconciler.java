@@ -45,7 +45,7 @@ public final class PolicyReconciler {
      * Returns a reconciler.
      *
      * @param topics the reconciler for topics
-     * @param access the reconciler for ACLs and quotas, which also identifies the caller
+     * @param access the reconciler for ACLs and quotas. It also determines which principal is treated as the caller
      * @return a reconciler that combines both
      */
     public static PolicyReconciler of(TopicReconciler topics, AccessReconciler access) {
@@ -111,7 +111,7 @@ public final class PolicyReconciler {
      * @param report the report from {@link #observe}
      * @param mode the allowed changes
      * @param consents the accepted risks
-     * @return the plan report, as text or JSON; its exit code is 1 if brokers would reject a step
+     * @return the plan report, which can be rendered as text or JSON; its exit code is 1 if brokers would reject a step
      */
     public PlanReport check(PolicyReport report, Mode mode, PolicyConsents consents) {
         return topics.check(report.topics(), mode, consents.topics().toArray(TopicConsent[]::new))
@@ -142,7 +142,7 @@ public final class PolicyReconciler {
      * @param changes the planned changes
      * @return the result of each step
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
-     * @throws IllegalArgumentException if they were planned for another cluster
+     * @throws IllegalArgumentException if the changes were planned for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      * @deprecated use {@link #applyPlan}. This method can report success even if the plan leaves some policy violations unfixed
      */
@@ -156,7 +156,7 @@ public final class PolicyReconciler {
      *
      * @param changes the plan
      * @return a success if every step was done and the plan leaves no policy violation unfixed
-     * @throws IllegalArgumentException if it was planned for another cluster
+     * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(PolicyChanges changes) {
         List<OperationResult> results = new ArrayList<>();

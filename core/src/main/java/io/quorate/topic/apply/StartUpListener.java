@@ -9,7 +9,7 @@ public interface StartUpListener {
     /**
      * Called when an attempt has failed.
      *
-     * @param attempt its number, from 1
+     * @param attempt the number of the attempt, starting at 1
      * @param reason why it failed
      */
     void failed(int attempt, String reason);

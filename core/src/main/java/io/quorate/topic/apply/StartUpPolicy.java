@@ -12,10 +12,10 @@ public sealed interface StartUpPolicy {
     }
 
     /**
-     * Retries failures that may be temporary, with exponential backoff and jitter.
+     * Returns a policy that retries the check after failures that may be temporary, with exponential backoff and jitter.
      *
-     * <p>It retries while no broker responds, too few brokers have started for a new topic, or, in mode {@code VALIDATE}, a topic is
-     * missing. The pause between attempts ranges from 200 ms to 10 s.
+     * <p>The check is retried while no broker responds, or while too few brokers are running for a new topic. In {@code VALIDATE}
+     * mode, it is also retried while a topic is missing. The pause between attempts ranges from 200 ms to 10 s.
      *
      * @param timeout the time limit
      * @return the policy
@@ -26,7 +26,7 @@ public sealed interface StartUpPolicy {
     }
 
     /**
-     * Returns immediately, and retries in the background for up to a day.
+     * Returns a policy that lets start-up continue immediately, and retries the check in the background for up to a day.
      *
      * @param listener notified of each attempt, on the background thread
      * @return the policy

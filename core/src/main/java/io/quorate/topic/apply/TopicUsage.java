@@ -95,7 +95,7 @@ public final class TopicUsage {
         }
 
         /**
-         * Adds a retry or dead-letter topic with any name.
+         * Adds a retry or dead-letter topic. Its name does not need to have a recognised suffix.
          *
          * @param mainTopic the topic that its records come from
          * @param retryTopic the name of the retry or dead-letter topic
@@ -119,8 +119,9 @@ public final class TopicUsage {
         }
 
         /**
-         * Adds a topic to which the framework is about to add partitions. New partitions may stop a Kafka Streams application that reads
-         * the topic. The inspection warns about each such application whose group the principal may describe.
+         * Declares that the framework is about to add partitions to a topic. New partitions can stop a Kafka Streams application that reads
+         * the topic. The inspection warns about each such application, provided that the principal is authorized to describe the
+         * application's group.
          *
          * @param topic the topic name
          * @return this builder

@@ -39,24 +39,31 @@ import java.util.List;
  *
  * <p>{@code topics} may also be a mapping: {@code orders: {partitions: 12}}. The keys of the mapping are the topic names, unless there is a
  * {@code name} or {@code matching} key in the entry. A file may have several documents, anchors and merge keys; keys that begin with
- * {@code x-} can be used to define anchors. A JSON Schema for editors is in the jar, {@code io/quorate/topic/yaml/topics.schema.json}.
+ * {@code x-} can be used to define anchors. Each document has its own {@code defaults}. A duration such as {@code 6M} is refused, because
+ * it could mean months. The jar contains a JSON Schema for editors at {@code io/quorate/topic/yaml/topics.schema.json}.
  *
- * <p>Existing declarations are read too: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics --create} commands in a
- * shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that only a shell could evaluate is reported as an
- * error.
+ * <p>This class also reads topic declarations in other formats: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics
+ * --create} commands in a shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that only a shell could evaluate
+ * is reported as an error. Helm templates must be rendered before they can be read. Files written for topicctl, Jikkou, kafka-gitops or
+ * Terraform are recognised, but cannot be read.
  *
- * <p>The file may also declare access to the topics. This class validates those sections, and {@link ClusterPolicyFile} returns them.
+ * <p>A policy file may also have sections that declare who may access the topics. This class only validates those sections; use
+ * {@link ClusterPolicyFile} to read them.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *
  * <p>A {@code KafkaTopic} may be a YAML document or an item of a Kubernetes {@code List}. This class reads its {@code partitions},
  * {@code replicas} and {@code config}, and takes the topic name from {@code spec.topicName}, or else from {@code metadata.name}. It skips
  * Kafka's internal topics, and resources of other kinds, including {@code KafkaUser}. Values are converted in the same way as by
- * {@code kubectl}. For example, Helm may render a number as {@code 8.64e+07}, which is read as 86400000 unless it is in quotes. A file is
- * refused if it has topics of two clusters, or if {@code partitions}, {@code replicas}, {@code config} or {@code topicName} is outside
- * {@code spec}. A file is also refused if an annotation makes Strimzi ignore one of its resources ({@code strimzi.io/managed: "false"},
- * {@code strimzi.io/pause-reconciliation: "true"}). In both Strimzi resources and scripts, a topic without a replication factor gets the
- * cluster's default. A topic without a partition count is compared with the cluster, but is never created.
+ * {@code kubectl}. For example, Helm may render a number as {@code 8.64e+07}, which is read as 86400000 unless it is in quotes.
+ *
+ * <p>A Strimzi file is refused if its topics belong to more than one cluster, or if {@code partitions}, {@code replicas}, {@code config} or
+ * {@code topicName} is outside {@code spec}. A file is also refused if an annotation makes Strimzi ignore one of its resources
+ * ({@code strimzi.io/managed: "false"}, {@code strimzi.io/pause-reconciliation: "true"}).
+ *
+ * <p>In both Strimzi resources and scripts, a topic that is declared without a replication factor gets the cluster's default. If a topic is
+ * declared without a partition count, a reconciler checks the existing topic against the declaration, but does not create the topic if it
+ * is missing.
  *
  * <p>A shell script or Windows batch file is read as text, up to 2 MiB, including commands wrapped in {@code docker exec}, {@code sh -c} or
  * {@code ssh}. Files that it calls are not followed, and all its commands are assumed to target one cluster. Variables are allowed in the
@@ -69,8 +76,10 @@ import java.util.List;
  *   <li>a {@code --create} that depends on an {@code if}, a {@code case} or a test, or is in a function that is never called directly
  *   <li>a {@code --create} that an earlier {@code exit}, {@code return} or {@code goto} can skip
  *   <li>a {@code --create} that is passed to a program or function that is not known to run its arguments
- *   <li>{@code --replica-assignment}, {@code --alter}, {@code kafka-configs --alter} for a topic, or {@code --delete} after the topic's
- *       creation, even if the command is run through a variable or a function
+ *   <li>a topic command with {@code --replica-assignment} or {@code --alter}
+ *   <li>a {@code kafka-configs --alter} command for a topic
+ *   <li>a {@code --delete} of a topic that the script has already created
+ *   <li>any of the previous three kinds of command, run through a variable or a function
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *
@@ -78,10 +87,6 @@ import java.util.List;
  * topic exists. This class does not evaluate loop conditions, {@code break} or {@code continue}. It treats a function that probes the
  * broker as a test of whether the broker is up, even if the function also tests something else. The policies can therefore include topics
  * that the script would not create when it runs. Look for such topics when you review the first plan made from a script.
- *
- * <p>Render Helm templates first. Files of topicctl, Jikkou, kafka-gitops and Terraform are recognised but not read.
- * Each document of a policy file has its own {@code defaults}. The duration {@code 6M} is refused, because it could
- * mean months.
  */
 public final class TopicPolicyFile {
     /** A file of 10,000 topics has about 2 MB. */
@@ -94,7 +99,7 @@ public final class TopicPolicyFile {
      *
      * @param file the file, in UTF-8 or UTF-16
      * @return the policies
-     * @throws TopicPolicyFileException if it cannot be read or is invalid; lists every problem with its line
+     * @throws TopicPolicyFileException if the file cannot be read or is invalid; the message lists every problem with its line
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static TopicPolicies read(Path file) {
@@ -121,7 +126,7 @@ public final class TopicPolicyFile {
      * @param text the YAML text
      * @param name the source name to use in error messages
      * @return the policies
-     * @throws TopicPolicyFileException if it is invalid; lists every problem with its line
+     * @throws TopicPolicyFileException if the text is invalid; the message lists every problem with its line
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static TopicPolicies parse(String text, String name) {
@@ -151,7 +156,7 @@ public final class TopicPolicyFile {
      *
      * @param policies the policies to write
      * @param file the destination, written in UTF-8
-     * @throws UncheckedIOException if it cannot be written
+     * @throws UncheckedIOException if the file cannot be written
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static void write(TopicPolicies policies, Path file) {

@@ -4,8 +4,8 @@ package io.quorate.reassignment.durability;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Makes a controller with a new disk a voter again. Its voter entry still names the lost metadata log directory. Once the controller has
- * caught up, that entry is removed and a new one is added (KIP-853, Kafka 3.9).
+ * Restores a controller as a voter after its disk has been replaced. The controller's voter entry still names the lost metadata log
+ * directory. Once the controller has caught up, that entry is removed and a new one is added (KIP-853, Kafka 3.9 or later).
  *
  * @param successor the controller with its new disk
  * @param replaced the id of the old metadata log directory

@@ -5,7 +5,7 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 
-/** An operation did not finish in the time that the caller wanted to wait. It continues. */
+/** Thrown if an operation does not finish within the caller's timeout. The operation continues to run. */
 public final class StillRunningException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -10,6 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param rack its rack, or {@code null} if it has none
  * @param replicas how many replicas it holds
  * @param leaders the number of partitions for which it is the preferred leader
- * @param bytes the bytes of its replicas, as far as sizes are known
+ * @param bytes the total size of its replicas in bytes, counting only the sizes that are known
  */
 public record BrokerLoad(int broker, @Nullable String rack, int replicas, int leaders, long bytes) {}

@@ -18,7 +18,7 @@ public record PlanWarning(Kind kind, String text) implements Finding {
     public enum Kind {
         /** Partitions are not spread over racks. */
         RACKS,
-        /** The replication factor equals {@code min.insync.replicas}, so one broker that is down stops writes. */
+        /** The replication factor equals {@code min.insync.replicas}, so writes stop if one broker is down. */
         MIN_ISR,
         /** A broker holds more replicas than is advisable. */
         REPLICAS_PER_BROKER,
@@ -40,11 +40,11 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         /** Reassignments were in flight, and the plan assumes that they will complete. */
         IN_FLIGHT,
         /**
-         * The plan could not be executed now. Either another tool has a {@linkplain io.quorate.cluster.Claim claim} on a broker in the
-         * plan, or the claims could not be read. A claim is a marker that shows that a tool is working on the broker.
+         * The plan would be refused if it were started now. Either another tool has a {@linkplain io.quorate.cluster.Claim claim} on a
+         * broker in the plan, or the claims could not be read. A claim is an expiring lock that shows that a tool is working on the broker.
          */
         CLAIMED,
-        /** The plan can trigger a bug that the Kafka release of some of its brokers may have. */
+        /** Some brokers in the plan may run a Kafka release with a known bug, and the plan can trigger that bug. */
         KAFKA_BUG,
         /**
          * A broker that receives a partition is configured differently from the current leader. The broker retains fewer records, has a

@@ -54,7 +54,7 @@ public final class ReassignmentRequest {
         this.traffic = builder.traffic;
     }
 
-    /** Selects partitions without allocating an object for each. */
+    /** Selects partitions by topic name and partition number, so that no object has to be allocated for each partition. */
     @FunctionalInterface
     public interface PartitionFilter {
         /**
@@ -70,10 +70,12 @@ public final class ReassignmentRequest {
     /**
      * The limits of a plan.
      *
-     * @param replicasPerTopicAndBroker the most replicas of one topic that a broker may hold; empty for no limit
-     * @param replicasPerBroker the most replicas that a broker may hold; empty for no limit
-     * @param byteTolerance how far from the mean a broker's bytes may be with {@link BalanceWeight#BYTES}, 0.05 for 5 %
-     * @param searchSteps how many steps the exact search may take; empty for the default of {@link Builder#searchSteps}
+     * @param replicasPerTopicAndBroker the maximum number of replicas of one topic that a broker may hold; empty for no limit
+     * @param replicasPerBroker the maximum number of replicas that a broker may hold; empty for no limit
+     * @param byteTolerance the fraction by which the bytes stored on a broker may differ from the mean, for example 0.05 for 5%. It applies
+     *     when the plan balances by {@link BalanceWeight#BYTES}
+     * @param searchSteps how many steps the exact search for the optimal plan may take; empty for the default of
+     *     {@link Builder#searchSteps}
      */
     public record Limits(
             OptionalInt replicasPerTopicAndBroker,
@@ -158,7 +160,7 @@ public final class ReassignmentRequest {
         return pinned.matches(topic, partition);
     }
 
-    /** {@return the brokers that receive nothing; node ids in ascending order} */
+    /** {@return the node ids of the brokers that receive neither replicas nor leadership, in ascending order} */
     public Set<Integer> excluded() {
         return excluded;
     }
@@ -174,8 +176,8 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Checks whether a topic listing may lack topics that this request covers. The listing always suffices for a goal that names its
-     * topics.
+     * Checks whether a topic listing might be missing topics that this request covers. The listing is always sufficient for a goal that
+     * names its topics.
      *
      * @param visibility whether the listing omits topics that the principal may not describe
      * @return the reason why topics may be missing, and the remedy; empty if the listing suffices
@@ -248,7 +250,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how much may move. If not set, the goal's default.
+         * Sets the policy that limits how much the plan may move. If not set, the goal's default policy is used.
          *
          * @param policy the policy
          * @return this builder
@@ -271,7 +273,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how the replicas to move and the leaders are chosen. If not set, {@link PlacementStrategy#SPREAD_TOPICS}.
+         * Sets how the replicas to move and the leaders are chosen. The default is {@link PlacementStrategy#SPREAD_TOPICS}.
          *
          * @param strategy the strategy
          * @return this builder
@@ -282,9 +284,9 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Balances the brokers' traffic too, and shows it in the plan.
+         * Makes the planner also balance traffic across the brokers, and show that traffic in the plan.
          *
-         * @param rates from your monitoring, or from a sample
+         * @param rates the traffic rates, taken from your monitoring system or from a sample
          * @return this builder
          */
         public Builder traffic(TrafficRates rates) {
@@ -293,7 +295,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how replicas are spread over racks. If not set, {@link RackRule#BEST_EFFORT}.
+         * Sets how replicas are spread over racks. The default is {@link RackRule#BEST_EFFORT}.
          *
          * @param rule the rule
          * @return this builder
@@ -316,7 +318,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets which partitions stay as they are. If not set, none.
+         * Sets which partitions stay as they are. By default, no partition is pinned.
          *
          * @param partitions a filter on topic name and partition number
          * @return this builder
@@ -341,7 +343,8 @@ public final class ReassignmentRequest {
 
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. The plan then warns instead of being refused. If not set, none. This setting is stored with the plan.
+         * leader keeps. The plan then warns instead of being refused. By default, this is not allowed for any broker. This setting is
+         * stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder
@@ -357,9 +360,9 @@ public final class ReassignmentRequest {
          * dir (reported since Kafka 3.3) times its number of log dirs. The smallest log dir is used because Kafka chooses a log dir by its
          * partition count, not by its free space.
          *
-         * @param byBroker capacity by node id, more than 0
+         * @param byBroker the capacity of each broker, by node id; each must be greater than 0
          * @return this builder
-         * @throws IllegalArgumentException if one is not a finite number above 0
+         * @throws IllegalArgumentException if a capacity is not a finite number above 0
          */
         public Builder capacities(Map<Integer, Double> byBroker) {
             byBroker.forEach((broker, capacity) -> {
@@ -373,11 +376,11 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the most replicas of one topic that a broker may hold. If not set, there is no limit.
+         * Sets the maximum number of replicas of one topic that a broker may hold. If not set, there is no limit.
          *
-         * @param replicas 1 or more
+         * @param replicas the limit; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is less than 1
+         * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder maxReplicasPerTopicAndBroker(int replicas) {
             this.replicasPerTopicAndBroker = OptionalInt.of(atLeastOne("maxReplicasPerTopicAndBroker", replicas));
@@ -385,12 +388,12 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the most replicas that a broker may hold. If not set, there is no limit, and the plan warns above 4,000 (the maximum that
-         * the Kafka documentation advises).
+         * Sets the maximum number of replicas that a broker may hold. If not set, there is no limit, and the plan warns if a broker holds
+         * more than 4,000 replicas (the maximum that the Kafka documentation advises).
          *
-         * @param replicas 1 or more
+         * @param replicas the limit; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is less than 1
+         * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder maxReplicasPerBroker(int replicas) {
             this.replicasPerBroker = OptionalInt.of(atLeastOne("maxReplicasPerBroker", replicas));
@@ -398,11 +401,11 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how far from the mean a broker's bytes may be. If not set, 0.05 (5 %).
+         * Sets the fraction by which the bytes stored on a broker may differ from the mean. The default is 0.05 (5%).
          *
-         * @param share above 0 and below 1
+         * @param share the fraction; must be greater than 0 and less than 1
          * @return this builder
-         * @throws IllegalArgumentException if it is out of range
+         * @throws IllegalArgumentException if the value is out of range
          */
         public Builder byteTolerance(double share) {
             if (!(share > 0 && share < 1)) {
@@ -415,11 +418,12 @@ public final class ReassignmentRequest {
         /**
          * Limits the steps that {@link PlacementStrategy#TOTALS_ONLY} may take in its exact search for the optimal plan. At the limit, the
          * planner returns the best plan so far, with a warning. If not set, the search is unlimited in clusters with fewer than 200,000
-         * replicas, and limited in larger clusters. This is a count, not a time, so that the same input gives the same plan everywhere.
+         * replicas, and limited in larger clusters. The limit is a number of steps, not a time, so that the same input gives the same plan
+         * everywhere.
          *
-         * @param steps 0 for no exact search, or more
+         * @param steps the maximum number of steps; 0 disables the exact search
          * @return this builder
-         * @throws IllegalArgumentException if it is negative
+         * @throws IllegalArgumentException if the value is negative
          */
         public Builder searchSteps(long steps) {
             if (steps < 0) {

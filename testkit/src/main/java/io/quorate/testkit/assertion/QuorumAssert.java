@@ -17,9 +17,9 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     }
 
     /**
-     * Verifies which nodes are voters.
+     * Verifies that the voters are exactly the given nodes.
      *
-     * @param nodeIds exactly these nodes, in any order
+     * @param nodeIds the ids of the expected voters, in any order
      * @return this
      */
     public QuorumAssert hasVoters(int... nodeIds) {
@@ -62,8 +62,8 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     }
 
     /**
-     * Verifies the lag of every voter behind the leader's metadata log. The log grows by two records per second even when the
-     * cluster is idle, so a lag of 0 is rare.
+     * Verifies that no voter is more than the given number of records behind the leader's metadata log. The log grows by two records per
+     * second even when the cluster is idle, so a lag of 0 is rare.
      *
      * @param records the maximum lag of a voter
      * @return this
@@ -75,7 +75,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     }
 
     /**
-     * Verifies the lag of every voter.
+     * Verifies that no voter is more than the given number of records behind the leader.
      *
      * @param records the maximum lag of a voter
      * @return this

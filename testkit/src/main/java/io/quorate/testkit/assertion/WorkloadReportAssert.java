@@ -130,7 +130,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that no partition went without an acknowledgement for longer than this while the load was running.
+     * Verifies that no partition went without an acknowledgement for longer than the given time while the load was running.
      *
      * @param longest the maximum gap
      * @return this
@@ -141,9 +141,9 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that no partition went without an acknowledgement for longer than this within one phase.
+     * Verifies that no partition went without an acknowledgement for longer than the given time within one phase.
      *
-     * @param phase as passed to {@link io.quorate.testkit.load.Workload#mark(String)}
+     * @param phase the phase name that was passed to {@link io.quorate.testkit.load.Workload#mark(String)}
      * @param longest the maximum gap
      * @return this
      */
@@ -156,7 +156,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that the group never waited longer than this for the next record of a partition while the load was running.
+     * Verifies that the group never waited longer than the given time for the next record of a partition while the load was running.
      *
      * @param longest the maximum gap
      * @return this

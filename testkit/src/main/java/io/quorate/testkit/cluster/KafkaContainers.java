@@ -18,10 +18,10 @@ import org.testcontainers.kafka.KafkaContainer;
  * }
  * }</pre>
  *
- * <p>Everything that works after {@link TestCluster#connect(Map)} works here, and nodes can also be {@linkplain TestCluster#pause paused}
- * and resumed. Stopping, killing and all other operations on a node throw an {@link UnsupportedOperationException} and change nothing. They
- * are unsupported because a restarted container would get another port. {@link TestCluster#close()} undoes any injected faults that are
- * still active, and resumes paused containers. It never stops a container.
+ * <p>The returned cluster supports the same operations as a cluster from {@link TestCluster#connect(Map)}. Its nodes can also be
+ * {@linkplain TestCluster#pause paused} and resumed. Stopping, killing and all other operations on a node throw an
+ * {@link UnsupportedOperationException} and change nothing. They are unsupported because a restarted container would get a different port.
+ * {@link TestCluster#close()} undoes any injected faults that are still active, and resumes paused containers. It never stops a container.
  *
  * <p>Requires {@code org.testcontainers:testcontainers-kafka} 2.x or {@code org.testcontainers:kafka} 1.21.
  */
@@ -29,7 +29,7 @@ public final class KafkaContainers {
     private KafkaContainers() {}
 
     /**
-     * Connects to a container of {@code apache/kafka}.
+     * Connects to a container that runs the image {@code apache/kafka}.
      *
      * @param container a running container whose client listener requires no authentication
      * @return the cluster
@@ -42,7 +42,7 @@ public final class KafkaContainers {
     }
 
     /**
-     * Connects to a container of {@code confluentinc/cp-kafka}.
+     * Connects to a container that runs the image {@code confluentinc/cp-kafka}.
      *
      * @param container a running container whose client listener requires no authentication
      * @return the cluster
@@ -55,9 +55,9 @@ public final class KafkaContainers {
     }
 
     /**
-     * Connects to one cluster that runs in containers of any class. Use it for a listener with security, for several brokers, and
-     * for the deprecated {@code org.testcontainers.containers.KafkaContainer}. A container is matched to its broker by the port
-     * that the broker advertises. A node whose container is not passed cannot be paused.
+     * Connects to a cluster that runs in the given containers, which may be instances of any container class. Use this method for a secured
+     * listener, for several brokers, and for the deprecated {@code org.testcontainers.containers.KafkaContainer}. A container is matched to
+     * its broker by the port that the broker advertises. A node whose container is not passed cannot be paused.
      *
      * @param clientConfig {@code bootstrap.servers} and any security settings
      * @param containers the running containers of the brokers, at least one

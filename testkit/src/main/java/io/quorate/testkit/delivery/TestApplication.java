@@ -31,8 +31,8 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application that a {@link DeliveryCheck} runs as a child process, so that the check can kill it with SIGKILL. The process has the
- * test's JDK and working directory, and ends with the test's JVM. Configure it from one thread, before the check runs.
+ * An application that a {@link DeliveryCheck} runs as a child process, so that the check can kill it with SIGKILL. The process uses the
+ * test's JDK and working directory, and ends with the test's JVM. Configure this object from one thread, before the check runs.
  *
  * <p>The application gets the address and the security settings of the test cluster:
  *
@@ -49,14 +49,16 @@ import org.jspecify.annotations.Nullable;
  * client. If the application runs from a jar, you must also do so for an address that is configured on an individual Spring Cloud Stream
  * binding or named binder.
  *
- * <p>If a kafka-clients client has a bootstrap address outside the test cluster, a Java agent stops the client before it connects, and the
- * check fails. There are two exceptions. A client may use an address that you pass to a method of this class as {@code host:port}. A client
- * may also use any {@link TestCluster} that is open in the test's JVM when the process starts. The report names these addresses.
+ * <p>If a client from the kafka-clients library has a bootstrap address outside the test cluster, a Java agent stops the client before it
+ * connects, and the check fails. There are two exceptions. A client may use an address that you pass to a method of this class as
+ * {@code host:port}. A client may also use any {@link TestCluster} that is open in the test's JVM when the process starts. The report names
+ * these addresses.
  *
  * <p>The placeholder <code>${quorate.instance}</code> resolves to 1 in the first instance of the application. It resolves to 2 in a
  * {@linkplain DeliveryCheck#allowSecondInstance second instance}, even after that instance is restarted.
  *
- * <p>Spring Boot's connection pool is set to wait one second for a connection instead of 30, so that calls fail while the database is down.
+ * <p>Spring Boot's database connection pool is set to wait one second for a connection instead of 30, so that calls fail while the database
+ * is down.
  */
 public final class TestApplication {
     /** Of plain clients, Quarkus and Micronaut. */
@@ -134,7 +136,8 @@ public final class TestApplication {
     }
 
     /**
-     * Adds JVM options. Unless the options say otherwise, the JVM uses the serial collector and only the C1 compiler, which start fastest.
+     * Adds JVM options. Unless the options say otherwise, the JVM uses the serial collector and only the C1 compiler, because this
+     * combination starts fastest.
      *
      * @param options the options, such as {@code -Xmx256m}
      * @return this application

@@ -57,7 +57,7 @@ public final class Recovery {
      * Waits until the cluster has recovered.
      *
      * @param atMost the maximum time to wait
-     * @return how long it took
+     * @return how long this method waited
      * @throws FaultException if the cluster does not recover in time; the message lists all unmet conditions
      */
     public Duration await(Duration atMost) {

@@ -7,15 +7,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Sets properties of a producer or consumer that is injected: {@code @ClientProperties("linger.ms=5") Producer<..> p}. */
+/** Sets properties of an injected producer or consumer, as in {@code @ClientProperties("linger.ms=5") Producer<..> p}. */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface ClientProperties {
-    /**
-     * Returns the properties.
-     *
-     * @return Kafka client configs, each as {@code key=value}; they override the testkit's defaults
-     */
+    /** {@return the Kafka client configs, each as {@code key=value}} They override the testkit's defaults. */
     String[] value();
 }

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs a test once for each of the given Kafka releases. On a method, it replaces {@code @Test}. On a class, all tests and nested classes
- * run on one release before any test runs on the next release. JUnit calls the class's {@code @BeforeAll} and {@code @AfterAll} methods
- * only once, and no cluster is injected into them. Needs JUnit 5.13.
+ * Runs a test once for each of the given Kafka releases. On a method, this annotation replaces {@code @Test}. If it is on a class, all
+ * tests and nested classes run on one release before any test runs on the next release. JUnit calls the class's {@code @BeforeAll} and
+ * {@code @AfterAll} methods only once, and no cluster is injected into them. Needs JUnit 5.13 or later.
  *
  * <pre>{@code
  * @KafkaVersions({"3.9.2", "4.3.1"})
@@ -23,9 +23,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>Other cluster settings come from the nearest {@link KafkaTest}, or from its defaults. If either annotation is on a class, the tests of
  * that class share one cluster per release until the last test ends. However, if {@code KafkaTest} is on the method, each invocation gets
- * its own cluster. Each invocation also gets its own cluster if {@code KafkaVersions} is on the method and no {@code KafkaTest} applies. A
- * method or nested class cannot declare releases if its enclosing class already does. This annotation can be used as a meta-annotation to
- * define a team's standard releases.
+ * its own cluster. Each invocation also gets its own cluster if {@code KafkaVersions} is on the method and no {@code KafkaTest} applies.
+ *
+ * <p>A method or nested class cannot declare releases if its enclosing class already does. This annotation can be used as a meta-annotation
+ * to define a team's standard releases.
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -35,10 +36,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ClassTemplate
 @ExtendWith(KafkaVersionsProvider.class)
 public @interface KafkaVersions {
-    /**
-     * Returns the releases.
-     *
-     * @return releases such as {@code 3.9.2}, in the order in which the test runs on them; at least one
-     */
+    /** {@return the Kafka releases, such as {@code 3.9.2}, in the order in which the test runs on them} At least one is required. */
     String[] value();
 }

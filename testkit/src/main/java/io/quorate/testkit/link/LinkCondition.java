@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** A network fault on a link. Several of them can be combined. */
+/** A network fault on a link. Several conditions can be combined. */
 public final class LinkCondition {
     static final LinkCondition NONE = new LinkCondition(0, 0, Duration.ZERO);
 
@@ -36,7 +36,7 @@ public final class LinkCondition {
      *
      * @param oneWay the delay in each direction; must be positive
      * @return the condition
-     * @throws IllegalArgumentException if it is zero or negative
+     * @throws IllegalArgumentException if the delay is zero or negative
      */
     public static LinkCondition latency(Duration oneWay) {
         if (oneWay.isNegative() || oneWay.isZero()) {
@@ -48,9 +48,9 @@ public final class LinkCondition {
     /**
      * Returns a bandwidth limit for each direction, shared by all connections of a link.
      *
-     * @param bytesPerSecond at least 1
+     * @param bytesPerSecond the limit in bytes per second; must be at least 1
      * @return the condition
-     * @throws IllegalArgumentException if it is less than 1
+     * @throws IllegalArgumentException if the limit is less than 1
      */
     public static LinkCondition bandwidth(long bytesPerSecond) {
         if (bytesPerSecond < 1) {

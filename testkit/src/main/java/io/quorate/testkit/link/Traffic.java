@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.link;
 
-/** The kind of traffic on a link. */
+/** The kind of traffic on a network link of a test cluster. */
 public enum Traffic {
-    /** From clients to a node. */
+    /** Traffic from clients to a node. */
     CLIENT,
-    /** Between brokers, mainly replication. */
+    /** Traffic between brokers, mainly replication. */
     BROKER,
-    /** From a broker or a controller to a controller. In ZooKeeper mode, from a broker to ZooKeeper. */
+    /** Traffic from a broker or a controller to a controller. In ZooKeeper mode, this is the traffic from a broker to ZooKeeper. */
     CONTROLLER
 }

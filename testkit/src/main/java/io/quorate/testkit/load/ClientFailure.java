@@ -21,7 +21,7 @@ import java.util.Locale;
  * @param error the simple name of the exception's class
  * @param message the message of the first occurrence
  * @param count the number of occurrences for this client and operation
- * @param firstAfter the time from the start of the load to the first occurrence; zero if it occurred earlier
+ * @param firstAfter the time from the start of the load to the first occurrence; zero if the error occurred before the load started
  */
 public record ClientFailure(
         String client, String operation, String error, String message, long count, Duration firstAfter) {
@@ -43,11 +43,7 @@ public record ClientFailure(
                 Duration.ofNanos(in.readLong()));
     }
 
-    /**
-     * Returns the failure in one line.
-     *
-     * @return the client, the operation, the error and its count
-     */
+    /** {@return one line of text with the client, the operation, the error and its count} */
     public String describe() {
         return String.format(
                 Locale.ROOT,

@@ -34,11 +34,7 @@ public record LatencyPercentiles(long count, Duration p50, Duration p99, Duratio
                 Duration.ofNanos(in.readLong()));
     }
 
-    /**
-     * Returns the figures in one line, in milliseconds.
-     *
-     * @return the percentiles and the maximum
-     */
+    /** {@return one line of text with the percentiles and the maximum, in milliseconds} */
     public String describe() {
         return "p50 %s, p99 %s, p99.9 %s, max %s"
                 .formatted(Texts.millis(p50), Texts.millis(p99), Texts.millis(p999), Texts.millis(max));

@@ -49,9 +49,9 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns whether all acknowledged records could be verified. Every producer must have had records acknowledged, and the group must
-     * have read every partition to its end. The report is also incomplete if a workload thread ended early, or if the workload reached
-     * {@link WorkloadBuilder#maxRecords}.
+     * Returns whether all acknowledged records could be verified. For a complete report, every producer must have received an
+     * acknowledgement, and the workload's consumer group must have read every partition to its end. The report is also incomplete if a
+     * workload thread ended early, or if the workload reached {@link WorkloadBuilder#maxRecords}.
      *
      * @return false if verification was incomplete, in which case a count of zero does not prove that there was no anomaly
      */
@@ -139,9 +139,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the number of records of aborted transactions that a {@code read_committed} consumer received.
-     *
-     * @return as {@link RecordFaults#abortedRead()}
+     * {@return the number of records from aborted transactions that a {@code read_committed} consumer received} See
+     * {@link RecordFaults#abortedRead()}.
      */
     public long abortedRead() {
         return faults.abortedRead();
@@ -158,20 +157,20 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the partitions that were added to the topics after the start. The workload did not write to them, so none of its records can
-     * be lost there. Records from other writers were not verified.
+     * Returns the partitions that were added to the topics after the workload started. The workload did not write to them, so none of its
+     * records can be lost there. Records from other writers were not verified.
      *
-     * @return the partitions, none if the topics did not grow
+     * @return the added partitions; empty if none were added
      */
     public List<TopicPartition> partitionsAddedLater() {
         return history.records().addedLater();
     }
 
     /**
-     * Returns the figures of one partition.
+     * Returns the report for one partition.
      *
      * @param partition a partition of the workload's topics
-     * @return its figures
+     * @return the partition's report
      * @throws IllegalArgumentException if the workload did not write to it
      */
     public PartitionReport partition(TopicPartition partition) {
@@ -184,9 +183,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the longest time that any partition went without an acknowledgement while the load was running.
-     *
-     * @return the longest of {@link PartitionReport#longestTimeWithoutAck()}
+     * {@return the longest time that any partition went without an acknowledgement while the load was running} This is the maximum of
+     * {@link PartitionReport#longestTimeWithoutAck()} over all partitions.
      */
     public Duration longestTimeWithoutAck() {
         return partitions.values().stream()
@@ -196,9 +194,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the longest time that any partition delivered no record to the group while the load was running.
-     *
-     * @return the longest of {@link PartitionReport#longestTimeWithoutDelivery()}
+     * {@return the longest time during which any one partition delivered no record to the group while the load was running} This is the
+     * maximum of {@link PartitionReport#longestTimeWithoutDelivery()} over all partitions.
      */
     public Duration longestTimeWithoutDelivery() {
         return partitions.values().stream()
@@ -225,9 +222,9 @@ public final class WorkloadReport {
     /**
      * Returns one phase.
      *
-     * @param name as given to {@link Workload#mark(String)}
+     * @param name the phase name that was passed to {@link Workload#mark(String)}
      * @return the phase
-     * @throws IllegalArgumentException if there was none of that name
+     * @throws IllegalArgumentException if no phase has that name
      */
     public PhaseReport phase(String name) {
         return phases.stream()
@@ -238,15 +235,14 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns how long the load ran.
-     *
-     * @return the time from the moment when every partition had a record acknowledged and read until {@code stop} was called
+     * {@return how long the load ran} The measurement starts once a record has been acknowledged and consumed in every partition. It ends
+     * when {@code stop} is called.
      */
     public Duration duration() {
         return duration;
     }
 
-    /** {@return the throughput while the load was running} */
+    /** {@return the average number of records acknowledged per second while the load was running} */
     public double acknowledgedPerSecond() {
         long acknowledged = phases.stream().mapToLong(PhaseReport::acknowledged).sum();
         return duration.isZero() ? 0 : acknowledged / (duration.toNanos() / 1e9);
@@ -263,7 +259,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the latency from a record's scheduled send time to the end of the poll that returned it, including redeliveries.
+     * Returns the latency from a record's scheduled send time to the end of the poll that returned it. Redeliveries of a record are
+     * measured too.
      *
      * @return the percentiles
      */
@@ -280,21 +277,13 @@ public final class WorkloadReport {
         return failures;
     }
 
-    /**
-     * Returns a one-line summary.
-     *
-     * @return {@code acknowledged / lost / duplicated / reordered = n / 0 / 0 / 0}
-     */
+    /** {@return a one-line summary, such as {@code acknowledged / lost / duplicated / reordered = 5000 / 0 / 0 / 0}} */
     public String summary() {
         return "acknowledged / lost / duplicated / reordered = %s / %s / %s / %s"
                 .formatted(acknowledged(), lost(), duplicated(), reordered());
     }
 
-    /**
-     * Returns the report as human-readable text.
-     *
-     * @return several lines, the {@link #summary()} first
-     */
+    /** {@return the report as several lines of human-readable text, beginning with the {@link #summary()}} */
     public String describe() {
         return ReportText.of(this);
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * @param check the check that produced this finding
  * @param severity the severity of the finding
- * @param saw the observations, with values; one sentence each
+ * @param saw one sentence for each observation that the check made, including the observed values
  * @param remedy how to fix the problem. For a check that passed, this text is either advice or empty
  * @param override the caller's reason for overriding the check, if any; recorded with the run
  */
@@ -34,7 +34,7 @@ public record PreflightFinding(
     /** The severity of a finding. */
     public enum Severity {
         /**
-         * Nothing was found wrong. The finding may carry notes, for example about data that the cluster's Kafka release does not report.
+         * The check found no problem. The finding may carry notes, for example about data that the cluster's Kafka release does not report.
          */
         PASSED,
         /** Should be reviewed, but does not block the plan. */

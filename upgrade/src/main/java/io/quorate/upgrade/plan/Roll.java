@@ -13,7 +13,8 @@ import java.util.Optional;
  *
  * @param purpose the purpose of the roll
  * @param version the release that is installed on every node; empty if the binaries are unchanged
- * @param change the change to the properties file of every node in the roll; see {@link UpgradePlan#change(Roll, int)} for one node
+ * @param change the change to the properties file of every node in the roll. {@link UpgradePlan#change(Roll, int)} returns the change for a
+ *     specific node
  * @param waves the nodes, in order; each node that is restarted is in one wave
  */
 public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange change, List<Wave> waves) {

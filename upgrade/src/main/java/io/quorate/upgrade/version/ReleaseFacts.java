@@ -13,7 +13,8 @@ import java.util.OptionalInt;
  * @param minMetadataVersion the lowest {@code metadata.version} that it supports; empty before KRaft was production-ready (3.3)
  * @param maxMetadataVersion the highest production {@code metadata.version}, which is also the default for a new cluster
  * @param java the minimum Java version for brokers
- * @param maxFeatureLevels the highest supported level of each other feature; absent features are unsupported
+ * @param maxFeatureLevels the highest supported level of each feature except {@code metadata.version}; a feature that is not in the map is
+ *     unsupported
  */
 public record ReleaseFacts(
         ReleaseLine line,

@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  * {@link StopRequest#timeout()}, whichever is longer. After that time, the kubelet kills the process. The annotation {@value #OWNER} on a
  * StatefulSet names the run that may change that StatefulSet.
  *
- * <p>The caller owns the client and closes it. The client's account must be allowed to get and update StatefulSets and ConfigMaps, to get
- * and delete pods, and to read their logs. Thread-safe.
+ * <p>The caller owns the Kubernetes client and closes it. The client's account must be allowed to get and update StatefulSets and
+ * ConfigMaps, to get and delete pods, and to read their logs. Thread-safe.
  */
 public final class KubernetesLifecycle implements BrokerLifecycle {
     static final String OWNER = "quorate.io/upgrade-owner";
@@ -82,7 +82,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
      *
      * @param client the Kubernetes client
      * @param namespace the namespace of the StatefulSets
-     * @return a builder; a StatefulSet has to be added
+     * @return a builder, to which you must add at least one StatefulSet
      */
     public static KubernetesLifecycleBuilder builder(KubernetesClient client, String namespace) {
         return new KubernetesLifecycleBuilder(client, namespace);
@@ -134,7 +134,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         }
     }
 
-    /** Reports any reason why {@link #install} would refuse the release. Whether the image exists cannot be checked. */
+    /** Reports any reason why {@link #install} would refuse the release. This method cannot check whether the image exists. */
     @Override
     public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
         Optional<String> refusal = refusal(nodeId, set -> sets.dryRun(set, nodeId, installing(nodeId, version)));

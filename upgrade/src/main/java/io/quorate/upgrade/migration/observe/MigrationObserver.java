@@ -203,9 +203,10 @@ public final class MigrationObserver {
         }
 
         /**
-         * Sets the lifecycle of the nodes. If not set, the phase is still reported, but plans are not executable.
+         * Sets the lifecycle, which starts, stops and configures the nodes. If not set, the migration phase is still reported, but plans
+         * are not executable.
          *
-         * @param value the lifecycle of brokers and controllers; only its reading methods are called
+         * @param value the lifecycle of brokers and controllers; the observer calls only its read-only methods
          * @return this builder
          */
         public Builder lifecycle(BrokerLifecycle value) {
@@ -226,7 +227,7 @@ public final class MigrationObserver {
         }
 
         /**
-         * Sets how long each call may take. If not set, 10 s.
+         * Sets how long each call may take. The default is 10 s.
          *
          * @param value a positive duration
          * @return this builder

@@ -66,20 +66,12 @@ public final class MigrationRequest {
         return protocol;
     }
 
-    /**
-     * Returns the settings for every controller, in addition to those that the migration itself needs.
-     *
-     * @return values by key, including secrets
-     */
+    /** {@return the settings for every controller, in addition to those that the migration itself needs} The map includes secrets. */
     public Map<String, String> controllerSettings() {
         return controllerSettings;
     }
 
-    /**
-     * Returns the settings added to every broker so that it can connect to the controllers.
-     *
-     * @return values by key, including secrets
-     */
+    /** {@return the settings added to every broker so that it can connect to the controllers} The map includes secrets. */
     public Map<String, String> brokerSettings() {
         return brokerSettings;
     }
@@ -132,10 +124,10 @@ public final class MigrationRequest {
         }
 
         /**
-         * Sets the controllers' listener. If not set, {@code CONTROLLER} with {@code PLAINTEXT}.
+         * Sets the controllers' listener. By default, the listener is named {@code CONTROLLER} and uses {@code PLAINTEXT}.
          *
          * @param name a name that no broker uses for a listener; it is converted to upper case, as Kafka requires
-         * @param securityProtocol for example {@code SASL_SSL}
+         * @param securityProtocol the listener's security protocol, for example {@code SASL_SSL}
          * @return this builder
          */
         public Builder listener(String name, String securityProtocol) {
@@ -173,7 +165,7 @@ public final class MigrationRequest {
         }
 
         /**
-         * Sets the safety policy for stopping nodes. If not set, {@link RestartPolicy#DEFAULT}.
+         * Sets the safety policy for stopping nodes. The default is {@link RestartPolicy#DEFAULT}.
          *
          * @param value the policy
          * @return this builder

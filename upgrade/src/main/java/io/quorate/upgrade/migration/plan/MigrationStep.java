@@ -15,7 +15,7 @@ public enum MigrationStep {
     START_CONTROLLERS("start the controllers alongside ZooKeeper"),
     /** Brokers restart in migration mode, one by one. */
     ENTER_MIGRATION("restart each broker in migration mode; the last restart triggers the metadata copy"),
-    /** The controllers copy the metadata by themselves. */
+    /** The controllers copy the metadata from ZooKeeper automatically. */
     AWAIT_COPY("wait until the metadata is copied"),
     /** Brokers restart in KRaft mode, one by one. */
     ENTER_KRAFT("restart each broker in KRaft mode"),
@@ -27,7 +27,7 @@ public enum MigrationStep {
     HAND_OVER("stop the controllers, and let a broker become the ZooKeeper controller"),
     /** Rollback: brokers restart with the settings that they had before. */
     BACK_TO_ZOOKEEPER("restart each broker with its original settings"),
-    /** Rollback: the controllers' storage and {@code /migration} are deleted. */
+    /** Rollback: the controllers' storage and the {@code /migration} znode are deleted. */
     REMOVE_CONTROLLERS("remove the controllers' storage and /migration in ZooKeeper");
 
     private final String description;
@@ -57,7 +57,7 @@ public enum MigrationStep {
      * Returns the next step of a rollback to ZooKeeper.
      *
      * @param phase the current phase
-     * @param brokerDecides whether {@code /controller} in ZooKeeper names a broker
+     * @param brokerDecides whether the {@code /controller} znode in ZooKeeper names a broker
      * @return the step; the last one is {@link #REMOVE_CONTROLLERS}
      * @throws IllegalArgumentException if the migration is finalized
      */
