@@ -68,7 +68,7 @@ public final class AccessGrant {
      *
      * @param principal a type and a name, for example {@code User:CN=shop,O=Shops}
      * @return the builder
-     * @throws IllegalArgumentException if it has no type
+     * @throws IllegalArgumentException if the principal has no type
      */
     public static Builder to(String principal) {
         return new Builder(principal);
@@ -144,7 +144,7 @@ public final class AccessGrant {
         }
 
         /**
-         * Restricts the roles to clients that connect from this host. By default, they apply to any host.
+         * Restricts the roles to clients that connect from the given host. By default, the roles apply to any host.
          *
          * @param address an IP address
          * @return this builder
@@ -158,7 +158,7 @@ public final class AccessGrant {
          * Adds a role.
          *
          * @param role the role to grant
-         * @param names the resources: each a literal name, a prefix followed by {@code *}, or {@code *} for all
+         * @param names the resource names. Each is a literal name, a prefix followed by {@code *}, or {@code *} alone for all resources
          * @return this builder
          * @throws IllegalArgumentException if a name is not valid for this role
          */

@@ -4,10 +4,10 @@ package io.quorate.access;
 import java.util.Optional;
 
 /**
- * The principal that applies the changes. Quorate avoids changes that would lock this principal out of the cluster. Kafka does not tell a
- * client its own principal, so you have to name it.
+ * The principal that applies access control changes. Quorate avoids changes that would lock this principal out of the cluster. Kafka does
+ * not tell a client its own principal, so you have to name it.
  *
- * @param principal for example {@code User:deployer}; empty if it is not known
+ * @param principal the principal, for example {@code User:deployer}; empty if it is not known
  * @param isSuperUser whether it is one of the brokers' {@code super.users}, which bypass ACLs
  */
 public record Caller(Optional<String> principal, boolean isSuperUser) {
@@ -22,7 +22,7 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
      *
      * <p>If the name has neither problem and no ACL allows the principal to alter the cluster, the caller is assumed to be a super user.
      *
-     * @param principal for example {@code User:deployer}
+     * @param principal the principal, for example {@code User:deployer}
      * @return the caller
      */
     public static Caller of(String principal) {

@@ -4,7 +4,7 @@ package io.quorate.availability;
 import io.quorate.internal.text.Repeats;
 import java.util.List;
 
-/** Whether nodes may be stopped now, and if not, why. */
+/** The result of checking whether nodes can be stopped safely now, with the reasons if they cannot. */
 public sealed interface Verdict {
     /** {@return whether the nodes can be stopped safely; {@code true} only if all relevant state was observed and every check passed} */
     boolean isSafe();

@@ -5,7 +5,7 @@ import io.quorate.error.KafkaOperationException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A backup could not be written or read. */
+/** Thrown when a backup cannot be written or read. */
 public final class BackupException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -46,7 +46,7 @@ public record ConfigBackup(Map<String, String> values, Set<String> redacted) {
         return new ConfigBackup(values, Set.of());
     }
 
-    /** {@return whether there are no configs, including redacted ones} */
+    /** {@return whether there are neither config values nor redacted keys} */
     public boolean isEmpty() {
         return values.isEmpty() && redacted.isEmpty();
     }

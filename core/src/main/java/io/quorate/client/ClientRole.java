@@ -18,7 +18,7 @@ public enum ClientRole {
     /** A Kafka Streams application, which embeds producers, consumers and an admin client. */
     STREAMS;
 
-    /** {@return the name in lower case, as used in Spring's keys} */
+    /** {@return the name in lower case, as used in Spring's property names} */
     public String lowerCase() {
         return name().toLowerCase(Locale.ROOT);
     }

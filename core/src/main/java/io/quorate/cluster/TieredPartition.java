@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How far a partition has been uploaded to remote storage (KIP-405). A broker deletes a local segment only after it has been uploaded,
+ * The progress of a partition's uploads to remote storage (KIP-405). A broker deletes a local segment only after it has been uploaded,
  * regardless of {@code local.retention.ms} and {@code retention.ms}. The broker's disk therefore fills up if uploads fall behind.
  *
  * @param partition the partition
@@ -34,8 +34,8 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
      * records of equal size.
      *
      * @param bytes the bytes not yet uploaded, including the active segment
-     * @param overdueBytes the bytes of the backlog that exceed local retention by size or by time. Retention by time is considered only if
-     *     {@link TieredPartition#isBehind()} is true
+     * @param overdueBytes the number of bytes in the backlog that local retention would already have deleted if they had been uploaded.
+     *     Size-based retention is always considered. Time-based retention is considered only if {@link TieredPartition#isBehind()} is true
      * @param segmentBytes {@code segment.bytes} of the topic
      */
     public record Backlog(long bytes, long overdueBytes, long segmentBytes) {}

@@ -77,7 +77,7 @@ public final class Topic {
     }
 
     /**
-     * Returns a builder for a topic without partitions.
+     * Returns a builder for a topic. The builder initially has no partitions.
      *
      * @param name the topic's name
      * @return the builder
@@ -109,7 +109,7 @@ public final class Topic {
     /**
      * Returns one partition.
      *
-     * @param index the partition number, from 0
+     * @param index the partition number, starting at 0
      * @return the partition
      * @throws IndexOutOfBoundsException if there is no such partition
      */
@@ -128,7 +128,7 @@ public final class Topic {
      * Returns the length of a partition's replica list, without allocating. During a reassignment the list contains the old and the new
      * replicas; see {@link #targetReplicationFactor}.
      *
-     * @param index the partition, from 0
+     * @param index the partition number, starting at 0
      * @return the number of replicas
      * @throws IndexOutOfBoundsException if there is no such partition
      */
@@ -137,9 +137,9 @@ public final class Topic {
     }
 
     /**
-     * Returns how many replicas a partition has when its ongoing reassignment completes.
+     * Returns how many replicas a partition will have when its ongoing reassignment completes.
      *
-     * @param index the partition, from 0
+     * @param index the partition number, starting at 0
      * @return the number of {@linkplain #targetReplicas target replicas}
      * @throws IndexOutOfBoundsException if there is no such partition
      */
@@ -149,9 +149,9 @@ public final class Topic {
     }
 
     /**
-     * Returns the replicas that a partition has when its ongoing reassignment completes.
+     * Returns the replicas that a partition will have when its ongoing reassignment completes.
      *
-     * @param index the partition, from 0
+     * @param index the partition number, starting at 0
      * @return node ids, the preferred leader first. This is the current replica list unless the partition
      *     {@linkplain #isReassigning is being reassigned}
      * @throws IndexOutOfBoundsException if there is no such partition
@@ -165,7 +165,7 @@ public final class Topic {
      * Returns whether a partition is being reassigned, according to {@link ClusterState#reassignments()} of the state that contains this
      * topic.
      *
-     * @param index the partition, from 0
+     * @param index the partition number, starting at 0
      * @return {@code true} if a reassignment is listed; {@code false} if none is listed or the reassignments were not read
      * @throws IndexOutOfBoundsException if there is no such partition
      */
@@ -194,7 +194,7 @@ public final class Topic {
     /**
      * Returns the broker that hosts one replica of a partition, without allocating.
      *
-     * @param index the partition, from 0
+     * @param index the partition number, starting at 0
      * @param position the position in the replica list; position 0 is the preferred leader
      * @return the node id
      * @throws IndexOutOfBoundsException if there is no such partition or replica
@@ -206,7 +206,7 @@ public final class Topic {
     /**
      * Returns the leader of a partition, without allocating.
      *
-     * @param index the partition, from 0
+     * @param index the partition number, starting at 0
      * @return the node id, or {@link Partition#NO_LEADER}
      * @throws IndexOutOfBoundsException if there is no such partition
      */
@@ -217,7 +217,7 @@ public final class Topic {
     /**
      * Returns how many replicas of a partition are in sync, without allocating.
      *
-     * @param index the partition, from 0
+     * @param index the partition number, starting at 0
      * @return the size of its ISR
      * @throws IndexOutOfBoundsException if there is no such partition
      */
@@ -228,7 +228,7 @@ public final class Topic {
     /**
      * Returns whether a node is in the ISR of a partition, without allocating.
      *
-     * @param index the partition, from 0
+     * @param index the partition number, starting at 0
      * @param nodeId the node
      * @return {@code true} if the node is in the ISR
      * @throws IndexOutOfBoundsException if there is no such partition
@@ -238,7 +238,7 @@ public final class Topic {
     }
 
     /**
-     * Returns whether every partition has the same leader and the same ISR as before, without allocating.
+     * Returns whether every partition has the same leader and the same ISR as in an earlier observation, without allocating.
      *
      * @param before an earlier observation of the topic
      * @return {@code true} if the leaders are equal and each ISR lists the same nodes in the same order
@@ -255,8 +255,8 @@ public final class Topic {
     /**
      * Returns the {@code TopicPartition} for one of the partitions.
      *
-     * @param index the partition number, from 0
-     * @return topic and number
+     * @param index the partition number, starting at 0
+     * @return the topic name and partition number
      */
     public TopicPartition topicPartition(int index) {
         return new TopicPartition(name, index);
@@ -264,8 +264,9 @@ public final class Topic {
 
     /**
      * Returns the projected state of the topic after the given nodes stop. The nodes leave every ISR, and another ISR member takes over
-     * each partition that they led. A partition that loses its last in-sync replica has no leader and keeps its ISR. This matches Kafka
-     * without ELR. With ELR, Kafka moves the last in-sync replica to the ELR, but this method does not model that move.
+     * each partition that they led. A partition that loses its last in-sync replica has no leader and keeps its ISR. This matches Kafka's
+     * behavior without eligible leader replicas (ELR). With ELR, Kafka moves the last in-sync replica to the ELR, but this method does not
+     * model that move.
      *
      * @param nodeIds the nodes that stop
      * @return the projected topic
@@ -345,7 +346,7 @@ public final class Topic {
         }
 
         /**
-         * Marks the topic as internal. If not set, it is a user topic.
+         * Marks the topic as internal. By default, it is a user topic.
          *
          * @return this builder
          */

@@ -31,13 +31,17 @@ import org.apache.kafka.common.config.ConfigResource;
  * }</pre>
  *
  * <p>Reading needs {@code DESCRIBE_CONFIGS} and changes need {@code ALTER_CONFIGS}. Topic and group configs need these ACLs on the topic or
- * group; all other configs need them on the cluster. Changing configs needs Kafka 2.3. Loggers need Kafka 2.4, client metrics need 3.7, and
- * group configs need 4.0 on both the brokers and the client. Every method that calls the cluster throws
- * {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read that needs the list of brokers throws
- * {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
+ * group; all other configs need them on the cluster. Changing configs needs Kafka 2.3 or later. Loggers need Kafka 2.4 or later, and client
+ * metrics need 3.7 or later. Group configs need 4.0 or later on both the brokers and the client.
  *
- * <p>Brokers report a topic's {@code retention.ms} as {@code DEFAULT_CONFIG} even if it follows {@code log.retention.hours} in their
- * properties file. Loggers need a broker that uses Log4j. A broker does not report whether a logger inherits its level. A plan from
+ * <p>Every method that calls the cluster throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read
+ * that needs the list of brokers throws {@link io.quorate.observe.ClusterObservationException} if no broker responds. This class is
+ * thread-safe.
+ *
+ * <p>Brokers report a topic's {@code retention.ms} as {@code DEFAULT_CONFIG} even if the value is inherited from
+ * {@code log.retention.hours} in their properties file.
+ *
+ * <p>Logger configs are available only if the broker uses Log4j. A broker does not report whether a logger inherits its level. A plan from
  * {@link #planUndo} therefore sets the old level explicitly on the logger. To make the logger inherit its level again, use
  * {@link ConfigUpdate#remove}.
  *
@@ -45,9 +49,9 @@ import org.apache.kafka.common.config.ConfigResource;
  * change. If a write times out, Quorate reads the configs again. If they do not show whether the write was applied, the result says
  * "Outcome unknown".
  *
- * <p>A new default is refused if one of Kafka's internal topics could lose data by inheriting it. The default is refused even if the
- * configs of that topic cannot be read. However, Quorate cannot recognize an internal topic that the principal cannot describe at all. In
- * that case, the default is applied if you pass {@code Risk.DATA_LOSS} to {@link #apply}.
+ * <p>Quorate refuses a new default if one of Kafka's internal topics could lose data by inheriting it. If the configs of an internal topic
+ * cannot be read, Quorate assumes that the topic inherits the default. However, Quorate cannot recognize an internal topic that the
+ * principal cannot describe at all. In that case, the default is applied if you pass {@code Risk.DATA_LOSS} to {@link #apply}.
  *
  * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days.
  * The reset affects a broker whose properties file sets these times in hours or minutes (KAFKA-17584). To prevent this, the plan also sets
@@ -56,7 +60,7 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <p>A keystore or truststore location is written even if it is unchanged, so that the broker reloads the file. The plan reports no risk
  * for such a reload. Quorate first asks the broker to validate the file. The validation request uses an equivalent path that contains
- * {@code /./}, because a broker validates the file only if the path has changed. Any other change of that broker's configs also triggers a
+ * {@code /./}, because a broker validates the file only if the path has changed. Any other change to that broker's configs also triggers a
  * reload.
  */
 public final class Configs {
@@ -71,18 +75,21 @@ public final class Configs {
     }
 
     /**
-     * Creates an instance; {@code Quorate.configs()} returns one with the settings of its {@code Quorate}.
+     * Creates an instance. If you have a {@code Quorate}, call {@code Quorate.configs()} to get an instance with the same settings.
      *
-     * @param admin a client of the cluster; the caller closes it
+     * @param admin the admin client for the cluster; the caller closes it
      * @param callTimeout the timeout of each call; must be positive
      * @param time the clock
-     * @return the operations
+     * @return the new instance
      */
     public static Configs using(Admin admin, Duration callTimeout, Time time) {
         return new Configs(new AdminCalls(admin, Durations.positive("callTimeout", callTimeout)), time, false);
     }
 
-    /** {@return a copy that assumes that the principal may describe every topic if this permission cannot be verified} */
+    /**
+     * {@return a copy that assumes that the principal may describe every topic} The assumption is used only when Quorate cannot verify this
+     * permission.
+     */
     public Configs assumeAllTopicsVisible() {
         return new Configs(calls, time, true);
     }
@@ -121,7 +128,7 @@ public final class Configs {
     }
 
     /**
-     * Returns the config resource of a group. Needs kafka-clients 4.0.
+     * Returns the config resource of a group. Needs kafka-clients 4.0 or later.
      *
      * @param groupId the group
      * @return the resource
@@ -132,7 +139,7 @@ public final class Configs {
     }
 
     /**
-     * Returns the config resource of a client metrics subscription (KIP-714). It exists as long as it has a config.
+     * Returns the config resource of a client metrics subscription (KIP-714). A subscription exists as long as it has a config.
      *
      * @param name the subscription
      * @return the resource
@@ -157,7 +164,7 @@ public final class Configs {
     /**
      * Reads every config of a resource, with its source and the values that it overrides. Changes nothing.
      *
-     * @param resource for example {@link #broker(int)}
+     * @param resource the resource to read, for example {@link #broker(int)}
      * @return the configs; for {@link #cluster()}, only those that are set
      * @throws ClusterReadException if they could not be read, the topic does not exist, or the broker is not running
      */

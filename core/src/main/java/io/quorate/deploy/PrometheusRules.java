@@ -15,17 +15,16 @@ public final class PrometheusRules {
     private PrometheusRules() {}
 
     /**
-     * Renders rules for whatever clusters are scraped. The same file is on the class path as {@code io/quorate/health/quorate-alerts.yml}.
-     *
-     * @return the file
+     * {@return a file with rules that apply to every cluster that Prometheus scrapes} The same file is on the class path as
+     * {@code io/quorate/health/quorate-alerts.yml}.
      */
     public static RenderedFile forAnyCluster() {
         return file("quorate", rules(Selector.ANY_CLUSTER));
     }
 
     /**
-     * Renders rules for one cluster. They match only series whose {@code cluster} label is the topology's name, and use its declared broker
-     * and voter counts.
+     * Renders rules for one cluster. They match only series whose {@code cluster} label is the topology's name, and use the topology's
+     * declared broker and voter counts.
      *
      * @param topology the cluster
      * @return the file

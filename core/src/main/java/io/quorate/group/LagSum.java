@@ -59,9 +59,8 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
     }
 
     /**
-     * Returns whether the lag of every partition is known.
-     *
-     * @return {@code true} if every partition has a known log end offset and a committed offset inside its log
+     * {@return whether the lag of every partition is known} This is the case if every partition has a known log end offset and a committed
+     * offset inside its log.
      */
     public boolean isExact() {
         return withoutCommit == 0 && unknown == 0 && beyondEnd == 0;

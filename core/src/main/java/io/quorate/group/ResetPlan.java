@@ -13,12 +13,12 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * The changes of an offset reset, or the reasons why it is refused. Nothing has been changed yet.
+ * The changes that an offset reset would make, or the reasons why the reset is refused. Nothing has been changed yet.
  *
  * @param request the reset request
  * @param changes the change to each partition, in order
- * @param problems the reasons to refuse it; empty if it can be applied
- * @param notes human-readable caveats, which do not prevent applying it
+ * @param problems the reasons why the reset is refused; empty if it can be applied
+ * @param notes human-readable caveats, which do not prevent the reset
  */
 public record ResetPlan(
         ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems, List<String> notes)
@@ -35,7 +35,7 @@ public record ResetPlan(
      *
      * @param request the reset request
      * @param changes the change to each partition
-     * @param problems the reasons to refuse it
+     * @param problems the reasons why the reset is refused
      */
     public ResetPlan(ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems) {
         this(request, changes, problems, List.of());

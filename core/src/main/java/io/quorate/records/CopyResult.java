@@ -41,7 +41,7 @@ public final class CopyResult implements OperationResult {
         return copied;
     }
 
-    /** {@return how many more records may have been written without an acknowledgement} */
+    /** {@return the number of records that were not acknowledged but may have been written} They are not counted in {@link #copied()}. */
     public long outcomeUnknown() {
         return unknown;
     }
@@ -64,8 +64,8 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
-     * {@return the problems of the copy} The list contains the read failures and the first write failures. It also has an entry if the
-     * target topic may not have the newest value of every key.
+     * {@return the problems that occurred while copying} The list contains the read failures and the first write failures. It also has an
+     * entry if the target topic may not have the newest value of every key.
      */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();

@@ -42,12 +42,12 @@ public final class ReadResult<K, V> implements OperationResult {
         this.unlocated = reading.unlocated();
     }
 
-    /** {@return the records of {@link Records#first} and {@link Records#last}, oldest first; empty for other kinds of read} */
+    /** {@return the records read by {@link Records#first} or {@link Records#last}, oldest first; empty for other kinds of read} */
     public List<ConsumerRecord<K, V>> records() {
         return records;
     }
 
-    /** {@return how many records were selected} */
+    /** {@return how many records the query selected} */
     public long count() {
         return count;
     }
@@ -65,7 +65,10 @@ public final class ReadResult<K, V> implements OperationResult {
         return nextOffsets;
     }
 
-    /** {@return how many requested offsets were not read because of an open transaction, by partition} They are not {@link #gaps()}. */
+    /**
+     * {@return how many requested offsets were not read because of an open transaction, by partition} These offsets are not reported in
+     * {@link #gaps()}.
+     */
     public SortedMap<Integer, Long> heldBack() {
         return heldBack;
     }

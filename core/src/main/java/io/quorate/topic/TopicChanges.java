@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * The planned topic changes, and the differences that will not be fixed, with the reasons.
+ * The planned topic changes, and the policy violations that will not be fixed, with the reasons.
  *
  * @param clusterId the id of the cluster that the plan is for
  * @param steps the changes; creations first
@@ -49,7 +49,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     }
 
     /**
-     * Reports the planned action, the reason and the risk for each difference.
+     * Reports the planned action, the reason and the risk for each violation.
      *
      * @param report the report that the changes were planned from
      * @return a report that can be rendered as text or JSON
@@ -59,7 +59,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     }
 
     /**
-     * Reports the outcome for each difference.
+     * Reports the outcome for each violation.
      *
      * @param report the report that the changes were planned from
      * @param outcomes the outcomes of finished steps, with any details; other steps are reported as planned

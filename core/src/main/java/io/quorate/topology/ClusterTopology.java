@@ -82,7 +82,7 @@ public final class ClusterTopology {
      *
      * @param clusterId the permanent id of the cluster; {@link #randomClusterId()} generates one
      * @return the builder
-     * @throws IllegalArgumentException if the id is not a valid Kafka UUID, although brokers would accept any string
+     * @throws IllegalArgumentException if the id is not a valid Kafka UUID. This check is stricter than brokers, which accept any string
      */
     public static ClusterTopologyBuilder builder(String clusterId) {
         return new ClusterTopologyBuilder(clusterId);
@@ -98,13 +98,13 @@ public final class ClusterTopology {
     }
 
     /**
-     * Derives the topology of a running cluster from what its brokers report: nodes, roles, racks, the listener that was
-     * used to connect, the quorum and the durability defaults. Listeners of other networks, secrets and controller-only
-     * settings are not included, so do not generate files from the result: pass it to {@link #changeFrom} of a declared topology.
+     * Derives the topology of a running cluster from what its brokers report: nodes, roles, racks, the listener that was used to connect,
+     * the quorum and the durability defaults. The result omits secrets, controller-only settings, and listeners that serve clients in other
+     * networks. Therefore, do not generate files from it. Instead, pass it to {@link #changeFrom} of a declared topology.
      *
      * @param state the observed state, with brokers, quorum, features and broker configs
      * @return the topology
-     * @throws IllegalArgumentException if one of these sections could not be read, or the cluster uses ZooKeeper
+     * @throws IllegalArgumentException if one of these parts of the state could not be read, or the cluster uses ZooKeeper
      */
     public static ClusterTopology of(ClusterState state) {
         return new LiveTopology(state).read();
@@ -235,7 +235,7 @@ public final class ClusterTopology {
         return security;
     }
 
-    /** {@return the additional properties of every node, by key} */
+    /** {@return the additional properties that apply to all nodes, by key} */
     public SortedMap<String, String> properties() {
         return properties;
     }
@@ -272,7 +272,7 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns the id of a controller's metadata log directory, which is used to format the initial voters of a dynamic quorum. Unless the
+     * Returns the id of a controller's metadata log directory. The id is used to format the initial voters of a dynamic quorum. Unless the
      * node declares a directory id, the id is derived from the cluster id and the node id, so the same topology always generates the same
      * files. A controller that joins later generates its own id, which this method does not know.
      *
@@ -284,7 +284,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns the bootstrap servers for clients in a network: every broker with a host there, alternating between racks.
+     * Returns the bootstrap servers for clients in a network. The list has every broker with a host in that network, and alternates between
+     * racks.
      *
      * @param network the network, such as {@link Listener#INTERNAL}
      * @return the value for {@code bootstrap.servers}
@@ -329,8 +330,9 @@ public final class ClusterTopology {
      * }</pre>
      *
      * <p>Added controllers join the existing quorum, and never bootstrap a new one. Every remaining node keeps its id, roles, rack,
-     * addresses, log dirs and pod. If {@link ClusterTopologyBuilder#spreadOver} assigned the racks, its assignment is ignored. Existing
-     * nodes keep their current rack, and each added node goes to the rack with the fewest nodes of its role.
+     * addresses, log dirs and pod. If this topology was built with {@link ClusterTopologyBuilder#spreadOver}, the nodes are not assigned to
+     * racks round-robin as in a new cluster. Instead, existing nodes keep their current rack, and each added node goes to the rack with the
+     * fewest nodes of its role.
      *
      * @param predecessor the cluster as it is now, usually {@code quorate.topology()}. You can also pass a declared topology or the
      *     {@link TopologyChange#topology()} of the last change, but these do not reflect later changes in the cluster
@@ -351,8 +353,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal, public only for another package of Quorate: checks that generated files, which name the initial voters, cannot bootstrap a
-     * second quorum in a running cluster.
+     * Internal method that checks that generated files, which name the initial voters, cannot bootstrap a second quorum in a running
+     * cluster. It is public only because another Quorate package uses it.
      *
      * @throws IllegalArgumentException if this topology was read from a running cluster, and controllers were then added to the topology
      */
@@ -361,8 +363,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal, public only for another package of Quorate: checks that a generated Compose file would not give a running node an empty
-     * volume.
+     * Internal method that checks that a generated Compose file would not give a running node an empty volume. It is public only because
+     * another Quorate package uses it.
      *
      * @throws IllegalArgumentException if the settings or address of a running node show that it was not started from a generated Compose
      *     file

@@ -6,7 +6,7 @@ import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 
 /**
- * The result of one step.
+ * The result of applying one {@link AccessStep}.
  *
  * @param step the step
  * @param outcome the outcome

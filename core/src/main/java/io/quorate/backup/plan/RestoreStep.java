@@ -32,7 +32,10 @@ public sealed interface RestoreStep {
         SAME,
         /** The item differs from the backup, but the change is refused; the step includes a remedy. */
         REFUSED,
-        /** The item cannot be restored to this target, or was refused and skipped on request. The restore can still succeed. */
+        /**
+         * The item cannot be restored to the target cluster, or its change was refused and you asked to skip it. The restore can still
+         * succeed.
+         */
         NOT_POSSIBLE;
 
         /** The word in descriptions. */
@@ -44,7 +47,7 @@ public sealed interface RestoreStep {
     /** {@return the item that this step applies to, which identifies the step across plans} */
     RestoreItem item();
 
-    /** {@return the restore section that it belongs to} */
+    /** {@return the restore section that this step belongs to} */
     default RestoreSection section() {
         return item().section();
     }
@@ -75,7 +78,7 @@ public sealed interface RestoreStep {
      *
      * @param topic the topic name
      * @param replicas the replicas of each partition in the backup
-     * @param placement whether to reuse the replica assignment, or only the replication factor
+     * @param placement whether to reuse the backup's replica assignment, or only its replication factor
      * @param configs the topic configs
      */
     record CreateTopic(String topic, List<List<Integer>> replicas, Placement placement, Map<String, String> configs)
@@ -174,7 +177,7 @@ public sealed interface RestoreStep {
      * @param before the current values; an absent key is not set on the entity
      */
     record SetQuota(QuotaBackup quota, Map<String, Double> before) implements RestoreStep {
-        /** Copies the limits, sorted. */
+        /** Copies the current values, sorted by key. */
         public SetQuota {
             before = Collections.unmodifiableMap(new TreeMap<>(before));
         }

@@ -13,11 +13,11 @@ public enum LintRule {
     K02("A variable is not defined where it is used"),
     /** The cluster id is missing, is copied from an example, or differs between nodes. */
     K03("The cluster id is missing, a sample, or differs between nodes"),
-    /** Required settings are missing, for example because environment variables replace the image's whole configuration. */
+    /** Required settings are missing, for example because environment variables replace the container image's whole configuration. */
     K04("Required settings are missing, for example because variables replace the image's defaults"),
     /** The voter list does not match the controllers. */
     K05("The voter list does not match the controllers"),
-    /** The image cannot format storage for a dynamic quorum. */
+    /** The container image cannot format storage for a dynamic quorum. */
     K06("The image cannot format storage for a dynamic quorum"),
     /** Both static voters and controller bootstrap servers are set. */
     K07("Both static voters and controller bootstrap servers are set"),
@@ -27,7 +27,7 @@ public enum LintRule {
     K09("An advertised address is wrong"),
     /** Listeners contradict each other. */
     K10("Listeners contradict each other"),
-    /** The min ISR is not below the replication factor, so writes need every replica to be in sync. */
+    /** {@code min.insync.replicas} is not below the replication factor, so writes need every replica to be in sync. */
     K11("min.insync.replicas requires every replica"),
     /** The default replication factor or {@code min.insync.replicas} is too low. */
     K12("The replication factor or min.insync.replicas is too low"),
@@ -47,7 +47,7 @@ public enum LintRule {
     K19("A probe harms the broker that it checks"),
     /** Pods cannot discover each other at startup. */
     K20("Pods cannot find each other at startup"),
-    /** Kubernetes service link variables cause the image to discard its configuration. */
+    /** Kubernetes service link variables cause the container image to discard its configuration. */
     K21("Service link variables break the image's configuration"),
     /** Nothing stops two nodes from being drained at once. */
     K22("Nothing stops two nodes from being drained at once"),
@@ -55,7 +55,7 @@ public enum LintRule {
     K23("Several nodes may be scheduled on one machine"),
     /** Racks are set on only some brokers, or are all the same. */
     K24("Racks are set on only some brokers, or are all the same"),
-    /** The settings do not fit the image. */
+    /** The settings do not match the container image. */
     K25("The settings do not match the image"),
     /** Brokers are killed before they have shut down. */
     K26("Brokers are killed before they have shut down"),
@@ -63,13 +63,13 @@ public enum LintRule {
     K27("A secret or an unprotected listener is exposed"),
     /** Compose services conflict or are misconfigured. */
     K28("Compose services conflict or are misconfigured"),
-    /** A property does not exist. */
+    /** A configured property is unknown to Kafka, or has no effect because Strimzi sets it. */
     K29("A property does not exist"),
-    /** Memory is too low, or not requested. */
+    /** The memory limit is too low, or a pod has no memory request. */
     K30("Memory is too low, or not requested"),
     /** Two nodes have the same id. */
     K31("Two nodes have the same id"),
-    /** There are fewer brokers than replicas. */
+    /** A replication factor exceeds the number of brokers. */
     K32("There are fewer brokers than replicas"),
     /** ZooKeeper servers do not form an ensemble. */
     K33("ZooKeeper servers do not form an ensemble"),

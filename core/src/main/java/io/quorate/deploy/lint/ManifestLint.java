@@ -17,7 +17,7 @@ import java.util.OptionalInt;
  *
  * <ol>
  *   <li>A Compose file is checked together with its override file, and all Kubernetes manifests are checked together. Each properties file
- *       is assumed to describe one machine. Files that list the same voters or the same ZooKeeper form one cluster.
+ *       is assumed to describe one machine. Files that list the same voters or the same ZooKeeper ensemble form one cluster.
  *   <li>Each Kafka service or pod is checked as one node. The node has the properties that its image derives from variables or reads from a
  *       mounted file.
  *   <li>Values that are not in the files (secrets, shell variables, files that were not passed) are unknown, and are never
@@ -26,12 +26,12 @@ import java.util.OptionalInt;
  *       then not clean.
  * </ol>
  *
- * <p>Services of one Compose file that name different controllers or ZooKeepers are separate clusters. If each of these clusters has fewer
- * brokers than its replication factor, they were probably meant to form one cluster, and the lint reports an error.
+ * <p>Services of one Compose file that name different controllers or ZooKeeper ensembles are separate clusters. If each of these clusters
+ * has fewer brokers than its replication factor, they were probably meant to form one cluster, and the linter reports an error.
  *
- * <p>The lint reports a problem with ports or machines only if the files prove the mistake. {@link LintRule#K05} reports a voter whose port
- * is missing from its Kubernetes Service. This check applies only if the Service is defined in the files and is not headless. If a
- * properties file puts several voters on one machine, {@link LintRule#K08} reports only a warning, because that layout is usual for
+ * <p>The linter reports a problem with ports or node placement only if the files prove the mistake. {@link LintRule#K05} reports a voter
+ * whose port is missing from its Kubernetes Service. This check applies only if the Service is defined in the files and is not headless. If
+ * a properties file puts several voters on one machine, {@link LintRule#K08} reports only a warning, because that layout is usual for
  * development.
  *
  * <p>{@link LintRule#K09} reports a listener that is advertised as {@code localhost} on a port that Compose does not publish. The rule
@@ -76,7 +76,7 @@ public final class ManifestLint {
      *
      * @param files all files of one cluster, or of several
      * @return the report, even if some files cannot be read
-     * @throws IllegalStateException if there is YAML or JSON, and the optional {@code snakeyaml-engine} is not on the class path
+     * @throws IllegalStateException if a file is YAML or JSON, and the optional {@code snakeyaml-engine} is not on the class path
      */
     public static LintReport lint(List<ManifestFile> files) {
         Manifests found = new Manifests();

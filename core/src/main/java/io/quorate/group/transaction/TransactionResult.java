@@ -13,8 +13,8 @@ import java.util.List;
  * The result of applying a {@link TransactionPlan}.
  *
  * @param ended the transactions that were aborted or had already completed
- * @param left why the others were not aborted. If the plan was refused, the list has one entry for each problem of the plan, rather than
- *     one for each transaction
+ * @param left the reasons why the other transactions were not aborted. If the plan was refused, the list has one entry for each problem in
+ *     the plan, rather than one for each transaction
  */
 public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) implements OperationResult {
     /** Copies the lists. */

@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A change detected between two polls of a cluster. A change that is undone between two polls is not seen, and an ISR or leader change that
- * lasts for a single poll is not reported.
+ * A change in a cluster, detected by comparing two polls. A change that is undone between two polls is not seen, and an ISR or leader
+ * change that lasts for a single poll is not reported.
  */
 public sealed interface HealthEvent {
     /** {@return the start time of the poll that detected the change; the change itself happened earlier} */

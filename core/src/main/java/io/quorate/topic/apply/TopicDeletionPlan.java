@@ -74,7 +74,9 @@ public final class TopicDeletionPlan implements Plan {
         return activeGroups;
     }
 
-    /** {@return the groups with unread offsets, by partition} {@link Observed#gaps()} lists everything that could not be read. */
+    /**
+     * {@return an entry for each group and partition with unread offsets} {@link Observed#gaps()} lists everything that could not be read.
+     */
     public Observed<List<AffectedGroup>> groups() {
         return records.groups();
     }
@@ -146,8 +148,8 @@ public final class TopicDeletionPlan implements Plan {
     }
 
     /**
-     * {@return the JSON of a {@link RecordDeletionPlan} without {@code movesGroups}, plus {@code topic}, {@code activeGroups},
-     * {@code lastWrite} and any {@code streamsWarnings}}
+     * {@return the plan as a JSON object} It has all fields of a {@link RecordDeletionPlan} except {@code movesGroups}. It also has
+     * {@code topic}, {@code activeGroups}, {@code lastWrite} and, if there are any such warnings, {@code streamsWarnings}.
      */
     @Override
     public String toJson() {

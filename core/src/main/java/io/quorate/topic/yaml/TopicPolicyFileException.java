@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A file of topic declarations has an error. The message has a line for each problem, with file and line number. */
+/** Thrown when a file of topic declarations is invalid. The message has a line for each problem, with the file and line number. */
 public final class TopicPolicyFileException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Something that keeps a cluster from being as durable as you want, and that the plan cannot fix.
- * Advice does not stop a plan.
+ * A condition that keeps a cluster from meeting its {@link DurabilityPolicy}, and that the plan cannot fix. Advice does not block a plan.
  */
 public sealed interface DurabilityAdvice extends Finding {
     /** {@return what was found and what to do about it} */
@@ -37,7 +36,7 @@ public sealed interface DurabilityAdvice extends Finding {
      * The quorum has too few voters and is static, so no voter can be added at runtime.
      *
      * @param voters the node ids of the voters
-     * @param wanted how many there should be
+     * @param wanted the number of voters that the policy requires
      */
     record StaticQuorum(Set<Integer> voters, int wanted) implements DurabilityAdvice {
         /** Copies the ids. */
@@ -59,11 +58,11 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * There are too few controllers to make the quorum as large as wanted.
+     * There are too few controllers to make the quorum as large as the policy requires.
      *
      * @param voters the node ids of the voters
      * @param waiting the node ids of controllers that do not vote
-     * @param wanted how many voters there should be
+     * @param wanted the number of voters that the policy requires
      */
     record TooFewControllers(Set<Integer> voters, Set<Integer> waiting, int wanted) implements DurabilityAdvice {
         /** Copies the ids. */
@@ -98,7 +97,7 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * A node that the policy retires is still running.
+     * A node that the durability policy lists as retired is still running.
      *
      * @param nodeId the node
      */
@@ -112,8 +111,8 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * A static broker config would give a new topic fewer replicas, or a lower {@code min.insync.replicas}, than wanted. It
-     * can only be changed in the properties of the brokers.
+     * A static broker config would give a new topic fewer replicas, or a lower {@code min.insync.replicas}, than the policy requires. The
+     * config can be changed only in the brokers' properties files.
      *
      * @param key the config
      * @param value the current value
@@ -149,12 +148,12 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * The cluster's default of {@code min.insync.replicas} is left unchanged, because topics outside the policy inherit it. With a higher
-     * default, those topics would reject writes after the loss of one broker.
+     * The cluster-wide default for {@code min.insync.replicas} is left unchanged, because topics outside the policy inherit it. With a
+     * higher default, those topics would reject writes after the loss of one broker.
      *
      * @param value the current value
      * @param wanted the required value
-     * @param topics the topics
+     * @param topics the topics that would reject writes
      */
     record DefaultMinIsrKept(int value, int wanted, List<String> topics) implements DurabilityAdvice {
         /** Copies the names. */
@@ -185,7 +184,7 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * Something could not be checked, and the plan runs without that check.
+     * A check could not be performed, and the plan runs without that check.
      *
      * @param gap the skipped check, with its cause and remedy
      */

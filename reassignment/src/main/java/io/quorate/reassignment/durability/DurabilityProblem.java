@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
-/** Why a cluster cannot be made durable as it is now. A plan with a problem is not run. */
+/** A condition that currently prevents Quorate from making a cluster durable. A plan with a problem is not run. */
 public sealed interface DurabilityProblem extends Finding {
     /** {@return what was found, as a sentence} */
     String describe();
@@ -53,10 +53,10 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * There are fewer brokers than replicas wanted.
+     * Too few brokers are online for the target replication factor.
      *
      * @param needed how many brokers are needed
-     * @param online the node ids of those that are online
+     * @param online the node ids of the brokers that are online
      */
     record NotEnoughBrokers(int needed, Set<Integer> online) implements DurabilityProblem {
         /** Copies the ids. */
@@ -118,9 +118,9 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * A broker is dead, or its id is in the replicas of a partition although no such broker is registered.
+     * A broker is dead, or a partition's replica list contains the id of a broker that is not registered.
      *
-     * @param nodeId its node id
+     * @param nodeId the broker's node id
      * @param replicas how many replicas it holds
      */
     record DeadBroker(int nodeId, int replicas) implements DurabilityProblem {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A handle to a running reassignment: await it, pause it, change its throttle or cancel it. Thread-safe. */
+/** A handle to a running reassignment. Use it to wait for the run, pause it, change its throttle or cancel it. Thread-safe. */
 public final class ReassignmentExecution implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentExecution.class);
 
@@ -48,10 +48,10 @@ public final class ReassignmentExecution implements AutoCloseable {
     }
 
     /**
-     * Changes the throttle, or sets one. It is applied to the brokers at the next poll.
+     * Sets or changes the replication throttle. The new rate is applied to the brokers at the next poll.
      *
      * @param rate how much each broker may send and receive
-     * @throws IllegalArgumentException if it is below the executor's minimum throttle; nothing was changed
+     * @throws IllegalArgumentException if the rate is below the executor's minimum throttle; nothing was changed
      */
     public void throttle(DataRate rate) {
         context.throttle().want(rate);
@@ -69,8 +69,10 @@ public final class ReassignmentExecution implements AutoCloseable {
      * the moves in flight at once, but copies replicas back only when the window opens.
      *
      * <p>The rollback covers only the moves of this plan and the unfinished moves that the run took over from an earlier run. Completed
-     * moves of other plans and completed moves between log dirs are not undone. Before Kafka 4.2, cancelling a move between log dirs stops
-     * retention and compaction of that replica until its broker restarts (KAFKA-19458). The result lists the affected replicas.
+     * moves of other plans and completed moves between log dirs are not undone.
+     *
+     * <p>Before Kafka 4.2, cancelling a move between log dirs stops retention and compaction of that replica until its broker restarts
+     * (KAFKA-19458). The result lists the affected replicas.
      */
     public void cancel() {
         context.control().stop(RunControl.Stop.CANCEL);
@@ -89,7 +91,7 @@ public final class ReassignmentExecution implements AutoCloseable {
      *
      * @param timeout the maximum time to wait
      * @return the result, whether the run succeeded or not
-     * @throws StillRunningException if it has not ended yet; it continues
+     * @throws StillRunningException if the run has not ended within the timeout; the run continues
      * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
      */
     public ReassignmentResult await(Duration timeout) {

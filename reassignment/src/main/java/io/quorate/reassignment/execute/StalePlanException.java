@@ -7,7 +7,7 @@ import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A plan does not fit the cluster any more, because something has changed since it was made. */
+/** Thrown when a plan is no longer valid, because the cluster has changed since the plan was made. */
 public final class StalePlanException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
@@ -24,7 +24,7 @@ public final class StalePlanException extends KafkaOperationException {
         this.changes = new ArrayList<>(changes);
     }
 
-    /** {@return what has changed; a sentence for each change} */
+    /** {@return one sentence for each change in the cluster} */
     public List<String> changes() {
         return List.copyOf(changes);
     }

@@ -4,7 +4,7 @@ package io.quorate.reassignment.journal;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** Another run owns the journal of this cluster. Nothing was written, and nothing may be changed on the cluster. */
+/** Thrown when another run owns the cluster's journal. Nothing was written, and the caller must not modify the cluster. */
 public final class JournalOwnershipException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

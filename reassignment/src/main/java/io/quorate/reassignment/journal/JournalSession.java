@@ -4,7 +4,7 @@ package io.quorate.reassignment.journal;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** An open journal of one plan. Only its owner can write to it. Use it from one thread at a time. */
+/** A session on the journal for one plan. Only the journal's owner can write to it. Use a session from one thread at a time. */
 public interface JournalSession extends AutoCloseable {
     /** {@return the cluster id} */
     String clusterId();
@@ -15,7 +15,7 @@ public interface JournalSession extends AutoCloseable {
     /**
      * Reads the plan's records in write order, including those of earlier owners. May be called repeatedly.
      *
-     * @param reader gets each record
+     * @param reader the callback that receives each record
      * @throws JournalException if the journal cannot be read, or contains a record that this version of Quorate cannot parse
      */
     void replay(Consumer<JournalRecord> reader);
@@ -41,9 +41,9 @@ public interface JournalSession extends AutoCloseable {
     }
 
     /**
-     * Deletes the plan's records. The caller must have checked {@link JournalState#isSettled()}. A crash during deletion leaves records for
-     * which {@code isSettled()} is still true. Nothing can be appended afterwards. The default does nothing, which suits a journal that
-     * keeps everything.
+     * Deletes the plan's records. The caller must have checked that {@link JournalState#isSettled()} is true. A crash during deletion
+     * leaves records for which {@code isSettled()} is still true. Nothing can be appended after this call. The default implementation does
+     * nothing, which suits a journal that keeps everything.
      *
      * @throws JournalException if the records could not be deleted; the remaining records block no other run
      */
@@ -51,7 +51,8 @@ public interface JournalSession extends AutoCloseable {
 
     /**
      * Checks that this session still owns the journal. A run calls this method before each poll and each change, so an implementation
-     * should usually avoid remote calls. The default does nothing, which is enough if a live process can never lose ownership.
+     * should usually avoid remote calls. The default implementation does nothing, which is enough if a live process can never lose
+     * ownership.
      *
      * @throws JournalOwnershipException if another run has become the owner
      * @throws JournalException if the owner cannot be determined

@@ -14,8 +14,8 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.LoggerFactory;
 
 /**
- * Internal, public only for another package of Quorate: writes a plan into a journal in parts, since it may have a
- * million partitions.
+ * Internal class that writes a plan to a journal. The plan is written in parts, because it may have a million partitions. The class is
+ * public only because another Quorate package uses it.
  */
 public final class PlanRecords {
     /** So many records are written with one wait for the disk or the brokers. */
@@ -32,13 +32,13 @@ public final class PlanRecords {
     private PlanRecords() {}
 
     /**
-     * Writes a plan, with the ordered replicas that its partitions have now.
+     * Writes a plan, including the current replica list of each moved partition, in order.
      *
-     * @param session where to write it
+     * @param session the journal session to write to
      * @param plan the plan
      * @param at when the run begins
-     * @throws JournalException if it could not be written completely; see {@link JournalState#isWhole()}
-     * @throws JournalOwnershipException if another run owns the journal by now
+     * @throws JournalException if the plan could not be written completely; see {@link JournalState#isWhole()}
+     * @throws JournalOwnershipException if another run has taken over the journal
      */
     public static void write(JournalSession session, ReassignmentPlan plan, Instant at) {
         write(session, plan, at, "");
@@ -47,10 +47,10 @@ public final class PlanRecords {
     /**
      * Writes a plan, with the details that another process needs to resume it.
      *
-     * @param session where to write it
+     * @param session the journal session to write to
      * @param plan the plan
      * @param at when the run begins
-     * @param stored the value for {@link JournalState#storedPlan()}
+     * @param stored the details, which {@link JournalState#storedPlan()} will return
      */
     public static void write(JournalSession session, ReassignmentPlan plan, Instant at, String stored) {
         Map<String, Uuid> topicIds = new HashMap<>();
@@ -70,11 +70,11 @@ public final class PlanRecords {
     }
 
     /**
-     * Writes the moves of a plan, or amends a plan that is complete.
+     * Writes the moves of a plan. If the whole plan is already in the journal, the given moves amend it.
      *
-     * @param session where to write them
-     * @param moves each with the original replicas and the final target
-     * @param topicIds the id of each of their topics
+     * @param session the journal session to write to
+     * @param moves the moves, each with its original replicas and its final target replicas
+     * @param topicIds a function that returns the topic id for a topic name
      */
     public static void writeMoves(JournalSession session, List<PartitionMove> moves, Function<String, Uuid> topicIds) {
         List<JournalRecord> batch = new ArrayList<>();
@@ -97,10 +97,10 @@ public final class PlanRecords {
     }
 
     /**
-     * Records a new throttle or window.
+     * Records a change to the run's throttle or time window.
      *
      * @param session the run's journal
-     * @param rates for {@link JournalState#changedRates()}
+     * @param rates the new throttle and time window, as the text that {@link JournalState#changedRates()} will return
      * @param at the timestamp
      */
     public static void writeRates(JournalSession session, String rates, Instant at) {
@@ -110,7 +110,7 @@ public final class PlanRecords {
     /**
      * Records that the run has finished without reaching its goal, so that a standby process does not keep resuming it.
      *
-     * @param session its journal
+     * @param session the run's journal
      * @param at the timestamp
      */
     public static void markIncomplete(JournalSession session, Instant at) {

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * The output of {@code kafka-reassign-partitions}: {@code --generate} prints the current and the proposed assignment, and {@code --execute}
  * prints only the current assignment.
  *
- * @param current the current assignment, which is the file for a rollback
+ * @param current the current assignment, which can be used to roll back the reassignment
  * @param proposed the proposed assignment; empty if the tool printed none
  */
 public record GeneratedAssignments(PartitionAssignment current, Optional<PartitionAssignment> proposed) {
@@ -43,7 +43,7 @@ public record GeneratedAssignments(PartitionAssignment current, Optional<Partiti
     /**
      * Reads the tool's output.
      *
-     * @param in UTF-8; read to its end and not closed
+     * @param in the tool's output in UTF-8; the stream is read to its end and is not closed
      * @return both assignments
      * @throws IOException if it cannot be read
      * @throws ReassignmentJsonException if the input is not in the tool's output format

@@ -41,8 +41,8 @@ public final class TrafficCsv {
      * Writes rates in UTF-8, sorted by topic and partition. Line breaks in a limitation become spaces.
      *
      * @param rates the rates
-     * @param file created or overwritten
-     * @throws IOException if it cannot be written
+     * @param file the file to create or overwrite
+     * @throws IOException if the file cannot be written
      */
     public static void write(TrafficRates rates, Path file) throws IOException {
         try (Writer out = Files.newBufferedWriter(file)) {
@@ -59,14 +59,15 @@ public final class TrafficCsv {
     }
 
     /**
-     * Reads rates, including files that a spreadsheet has saved. The encoding may be UTF-8 or UTF-16, the separator may be a comma,
-     * semicolon or tab, and numbers may have a decimal point or a decimal comma. The header is optional, and may have more columns or
-     * another order.
+     * Reads rates from a CSV file, which may have been saved by a spreadsheet. The encoding may be UTF-8 or UTF-16, the separator may be a
+     * comma, semicolon or tab, and numbers may have a decimal point or a decimal comma. The header is optional. A file with a header may
+     * have additional columns, and its columns may be in any order.
      *
      * @param file the file
      * @return the rates with their limitations
-     * @throws IOException if it cannot be read
-     * @throws IllegalArgumentException if it is empty, or has an invalid row or a partition twice; the message names the file and line
+     * @throws IOException if the file cannot be read
+     * @throws IllegalArgumentException if the file is empty, has an invalid row, or lists a partition twice; the message names the file and
+     *     line
      */
     public static TrafficRates read(Path file) throws IOException {
         Map<TopicPartition, TrafficRates.Rate> rates = new HashMap<>();

@@ -7,7 +7,7 @@ package io.quorate.reassignment.plan;
  * @param topic the topic's name
  * @param partition the partition's number
  * @param broker the broker's node id
- * @param logDir the path of the log dir that it should be in
+ * @param logDir the path of the destination log dir
  */
 public record LogDirMove(String topic, int partition, int broker, String logDir) {
     @Override

@@ -7,10 +7,10 @@ import java.util.List;
  * The number of replicas and bytes that a plan moves, with a lower bound for each. No plan that achieves the same balance can move less
  * than the lower bound. Even the best plan may have to move more.
  *
- * <p>The request's {@link PlacementStrategy} defines the balance. By default, the balance covers the spread of each topic and the replica
- * count of each broker. For the lower bound on bytes, the balance also covers the brokers' disk usage. With
- * {@link PlacementStrategy#TOTALS_ONLY}, the balance covers only each broker's total over all topics. If that strategy balances replica
- * counts, the number of moves equals the lower bound, unless the plan has a warning that says otherwise.
+ * <p>The request's {@link PlacementStrategy} defines what "the same balance" means. By default, another plan must be as even as this plan
+ * in both the spread of each topic and the brokers' replica counts. For the lower bound on bytes, the brokers' disk usage must also be as
+ * even. With {@link PlacementStrategy#TOTALS_ONLY}, only each broker's total over all topics is compared. If these totals are replica
+ * counts rather than bytes, the number of moves equals the lower bound, unless the plan has a warning that says otherwise.
  *
  * @param moves the number of replicas that are copied to another broker. With {@link ReassignmentGoal.EvenLogDirs}, this is the number of
  *     replicas that are copied to another log dir. A change of replica order is not counted
@@ -35,16 +35,16 @@ public record MovementBound(
          * {@link RackRule} determines each rack's replica count. Topics are used if the plan spreads each topic over the brokers.
          */
         POOLS,
-        /** The bound is the exact optimum of the placement as a network flow problem. The dual solution proves it. */
+        /** Replica placement was solved as a network flow problem. The bound is the exact optimum, as the dual solution proves. */
         FLOW_DUAL
     }
 
-    /** Copies the cut. */
+    /** Copies the list of brokers. */
     public MovementBound {
         cut = List.copyOf(cut);
     }
 
-    /** {@return how many more replicas are moved than the bound; 0 if the plan is proven to be optimal} */
+    /** {@return the number of moves in excess of the lower bound; 0 if the plan is proven to be optimal} */
     public long gap() {
         return moves - movesLowerBound;
     }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-/** How much of a cluster may be moved to reach a goal. */
+/** Determines which replicas a plan may move to reach its goal. */
 public enum MovementPolicy {
     /**
-     * The plan only moves replicas off removed brokers, adds new replicas, and repairs violations of the rack rule. The goals
+     * The plan only moves replicas off removed brokers, adds new replicas, and repairs violations of the {@link RackRule}. The goals
      * {@code Decommission}, {@code ReplaceBroker} and {@code RepairLogDirs} repair rack violations only with {@link RackRule#STRICT}. The
      * goal {@code ChangeReplicationFactor} never repairs them. If one of these goals leaves a violation, its plan recommends
      * {@link ReassignmentGoal.RepairRacks}. An offline broker keeps its replicas unless the goal names it.

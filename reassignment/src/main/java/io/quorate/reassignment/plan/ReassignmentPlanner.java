@@ -22,9 +22,8 @@ import org.apache.kafka.common.TopicPartition;
  * Plans the moves that reach a goal. Each plan includes a lower bound on the number of moves that any equally balanced plan needs. By
  * default, the planner spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
  *
- * <p>A pure function: the same cluster and the same request give the same plan. Thread-safe. Changes nothing in the
- * cluster.
- * {@link io.quorate.reassignment.Reassignments} reads the cluster, calls this planner, and runs its plans.
+ * <p>Planning is a pure function: the same cluster state and request always give the same plan, and nothing in the cluster is changed. This
+ * class is thread-safe. {@link io.quorate.reassignment.Reassignments} reads the cluster, calls this planner, and runs its plans.
  *
  * <pre>{@code
  * ReassignmentRequest request = ReassignmentRequest.of(ReassignmentGoal.addBrokers(4));
@@ -36,9 +35,10 @@ public final class ReassignmentPlanner {
     private ReassignmentPlanner() {}
 
     /**
-     * Plans from an observed cluster state. Required data that could not be read is reported as a problem of the plan, never guessed. If a
-     * receiving broker retains fewer records than the leader, the plan only gets a warning, because a cluster state does not show whether
-     * existing records would be deleted. The run checks the records before it starts.
+     * Plans from an observed cluster state. Required data that could not be read is reported as a problem in the plan, and is never
+     * guessed. A broker that receives a replica may have stricter retention settings than the partition's leader. This causes only a
+     * warning, because a cluster state does not show whether that broker would delete existing records. When the plan is executed, the run
+     * first checks whether any records would be deleted.
      *
      * @param state the observed brokers, topics and ongoing reassignments. Log dirs are also required, unless the goal only changes
      *     leaders. Topic configs are required if the goal changes the replication factor
@@ -55,8 +55,8 @@ public final class ReassignmentPlanner {
      *
      * @param state the cluster, with the configs of its brokers and topics
      * @param request what to plan
-     * @param oldestRecords returns the timestamp of each partition's first record, if known. The function is called only if a receiving
-     *     broker retains fewer records than the leader
+     * @param oldestRecords a function that returns the timestamp of each partition's first record, if known. The function is called only if
+     *     a receiving broker has stricter retention settings than the leader
      * @return the plan, which has problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(

@@ -24,8 +24,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal, public only for another package of Quorate: rebuilds a plan from stored moves and the current cluster state. The rebuilt plan
- * therefore has current partition sizes, and the {@link ReplicaMap} does not need to be stored.
+ * Internal class that rebuilds a plan from stored moves and the current cluster state. The rebuilt plan therefore has current partition
+ * sizes, and the {@link ReplicaMap} does not need to be stored. The class is public only because another Quorate package uses it.
  */
 public final class StoredPlan {
     private StoredPlan() {}
@@ -54,7 +54,7 @@ public final class StoredPlan {
     /**
      * {@return the JSON that a reassignment journal stores in addition to the plan's moves}
      * @param plan the plan
-     * @param more further fields, as texts
+     * @param more additional string fields to store in the JSON
      */
     public static String forJournal(ReassignmentPlan plan, Map<String, String> more) {
         JsonObject json = new JsonObject();
@@ -69,8 +69,8 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the plan; see {@code Reassignments.restorePlan}}
-     * @param json from {@link ReassignmentPlan#toJson()}
+     * {@return the plan that is rebuilt from the JSON} See {@code Reassignments.restorePlan}.
+     * @param json the JSON returned by {@link ReassignmentPlan#toJson()}
      * @param state the cluster as it is now
      */
     public static ReassignmentPlan restore(String json, ClusterState state) {
@@ -78,10 +78,10 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the plan, which reports a problem if a broker that receives a replica would now delete existing records}
-     * @param json from {@link ReassignmentPlan#toJson()}
+     * {@return the rebuilt plan} The plan reports a problem if a broker that receives a replica would now delete existing records.
+     * @param json the JSON returned by {@link ReassignmentPlan#toJson()}
      * @param state the cluster as it is now
-     * @param oldestRecords gives the time of the first record of each partition where it is known
+     * @param oldestRecords a function that returns the timestamp of each partition's first record, omitting unknown timestamps
      */
     public static ReassignmentPlan restore(
             String json,
@@ -111,9 +111,9 @@ public final class StoredPlan {
     /**
      * {@return the plan of a run that has begun, even if its partitions have changed since}
      *
-     * @param json from {@link #forJournal}
-     * @param moves its moves
-     * @param topicIds the ids of their topics
+     * @param json the JSON returned by {@link #forJournal}
+     * @param moves the plan's moves
+     * @param topicIds the id of each topic that has a move, by topic name
      * @param state the cluster as it is now, with all topics
      */
     public static ReassignmentPlan resume(
@@ -171,7 +171,7 @@ public final class StoredPlan {
 
     /**
      * {@return the moves between log dirs}
-     * @param json from {@link #forJournal}
+     * @param json the JSON returned by {@link #forJournal}
      */
     public static List<LogDirMove> logDirMoves(String json) {
         return StoredJson.read(json, StoredPlan::logDirMoves);
@@ -254,7 +254,7 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the brokers that the goal or a move names}
+     * {@return the ids of all brokers that appear in the plan's goal or in any of its moves}
      * @param plan the plan
      */
     public static Set<Integer> brokers(ReassignmentPlan plan) {

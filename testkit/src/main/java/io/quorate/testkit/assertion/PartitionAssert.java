@@ -33,7 +33,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
     }
 
     /**
-     * Verifies that a broker leads the partition.
+     * Verifies that the given broker leads the partition.
      *
      * @param nodeId the broker
      * @return this

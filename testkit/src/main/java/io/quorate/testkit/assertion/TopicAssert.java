@@ -120,8 +120,8 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     /**
-     * Verifies that the topic contains these values, in any order and possibly among others. Records are read as by {@link
-     * #awaitRecords(int)}.
+     * Verifies that the topic contains these values, in any order and possibly among others. Records are read as described in
+     * {@link #awaitRecords(int)}.
      *
      * @param values at least one value; a value that is listed twice must occur twice
      * @return this
@@ -140,7 +140,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     /**
-     * Verifies that the topic contains a record with this key and value. Records are read as by {@link #awaitRecords(int)}.
+     * Verifies that the topic contains a record with this key and value. Records are read as described in {@link #awaitRecords(int)}.
      *
      * @param key the key, or null for none
      * @param value the value, or null for a tombstone
@@ -155,8 +155,8 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     /**
-     * Verifies that the topic exists and has exactly this many records. It passes as soon as the count matches, so it does not
-     * detect records that arrive later. Records are read as by {@link #awaitRecords(int)}.
+     * Verifies that the topic exists and has exactly this many records. It passes as soon as the count matches, so it does not detect
+     * records that arrive later. Records are read as described in {@link #awaitRecords(int)}.
      *
      * @param count the expected number
      * @return this
@@ -182,7 +182,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     /**
-     * Waits for records of other types, like {@link #awaitRecords(int)}.
+     * Waits for records as {@link #awaitRecords(int)} does, but reads keys and values with the given deserializers.
      *
      * @param <K> the type of the keys
      * @param <V> the type of the values

@@ -16,9 +16,9 @@ import java.nio.channels.spi.AbstractSelector;
 import java.nio.channels.spi.SelectorProvider;
 
 /**
- * Internal, public because a node's process loads it: binds outgoing connections to the node's own loopback address. It depends only on the
- * JDK, because it runs on the class path of any Kafka release. Every release opens its sockets through the selector provider, so Kafka's
- * classes need no changes.
+ * Internal class that binds a node's outgoing connections to the node's own loopback address. The class is public only because the node's
+ * process loads it. It depends only on the JDK, because it runs on the class path of any Kafka release. Every release opens its sockets
+ * through the selector provider, so Kafka's classes need no changes.
  */
 public final class NodeSelectorProvider extends SelectorProvider {
 
@@ -26,7 +26,7 @@ public final class NodeSelectorProvider extends SelectorProvider {
     private final InetAddress address;
 
     /**
-     * Called by the JDK, once.
+     * Creates the provider. The JDK calls this constructor once.
      *
      * @throws ReflectiveOperationException if the JDK's default provider is not found at the location used since Java 5
      * @throws IOException if the configured source address is invalid

@@ -2,16 +2,16 @@
 package io.quorate.testkit.delivery;
 
 /**
- * The built-in faults of a {@link DeliveryCheck}. This is a catalogue: later releases may add constants.
+ * The built-in faults of a {@link DeliveryCheck}. Later releases may add constants.
  *
  * <p>A delivery check submits test {@linkplain Item items} to an application, injects these faults, and looks for the items in the
  * application's output.
  */
 public enum DeliveryFault {
     /**
-     * Kills a partition leader of each topic that is receiving writes. The followers are first frozen for a second, so that the leader is
-     * likely to die with records that they have not replicated. If the check does not see another broker become the leader, the report says
-     * so.
+     * For each topic that is receiving writes, kills the leader of one partition. The followers are first frozen for a second, so that the
+     * leader is likely to die with records that they have not replicated. If the check does not see another broker become the leader, the
+     * report says so.
      */
     KILL_LEADER,
     /** Kills the coordinator of each active consumer group. */
@@ -23,7 +23,8 @@ public enum DeliveryFault {
     /**
      * Makes the cluster reject writes with {@code acks=all}. The check kills a broker. For each topic that is receiving writes, it also
      * raises {@code min.insync.replicas} to the replication factor. The check fails if the ISR of an affected partition does not then
-     * shrink below {@code min.insync.replicas}. A partition with one replica goes offline instead. The setting is restored afterwards.
+     * shrink below {@code min.insync.replicas}. A partition with only one replica is an exception: it goes offline. The check restores
+     * {@code min.insync.replicas} afterwards.
      */
     BELOW_MIN_ISR,
     /** Restarts all nodes, one at a time. */
@@ -41,22 +42,22 @@ public enum DeliveryFault {
      * <p>The following two restrictions apply by default. Selecting this fault with {@link DeliveryCheck#faults} lifts both. First, the
      * fault is skipped on a cluster that the test did not start, because it could rewind the groups of other applications.
      *
-     * <p>Second, the check skips any group that commits its offsets and writes its results in the same transaction. With
-     * {@code restartWith}, any record is treated as a result. With {@code application}, a record is a result only if it is written to the
-     * output topic, to a changelog topic, or to a topic that another group reads.
+     * <p>Second, the check skips any group that commits its offsets in a transaction that also writes records. If you use
+     * {@code restartWith}, the records may be in any topic. If you use {@code application}, the group is skipped only if the transaction
+     * writes to the output topic, to a changelog topic, or to a topic that another group reads.
      */
     LOST_COMMIT,
     /**
-     * Writes every second item in a transaction that is aborted. These items must not reach the output. Needs
-     * {@link DeliveryCheck#inputTopic}. This fault runs only if you select it with {@link DeliveryCheck#faults}, because it matters only
-     * for topics with transactional producers.
+     * Aborts every second item: the check writes the item in a transaction and then aborts the transaction. The aborted items must not
+     * reach the output. Needs {@link DeliveryCheck#inputTopic}. This fault runs only if you select it with {@link DeliveryCheck#faults},
+     * because it matters only for topics with transactional producers.
      */
     ABORTED_TRANSACTIONS,
     /**
-     * Makes the brokers reject the records of each topic that the application writes, with an error that producers do not retry. To cause
-     * the error, the check temporarily lowers the topic's timestamp limits. Records younger than 1 ms are still accepted. If the producer
-     * is transactional, the check lowers {@code max.message.bytes} instead, and batches of up to 78 bytes are still accepted. If the
-     * application exits or stalls, the check restarts it.
+     * Makes the brokers reject the application's writes to every topic, with an error that producers do not retry. To cause the error, the
+     * check temporarily lowers the timestamp limits of each topic that the application writes to. Records younger than 1 ms are still
+     * accepted. If the producer is transactional, the check lowers {@code max.message.bytes} instead, and batches of up to 78 bytes are
+     * still accepted. If the application exits or stalls, the check restarts it.
      *
      * <p>If the check has no {@link DeliveryCheck#application}, this fault does not run by default. To run it, pass it to
      * {@link DeliveryCheck#faults} and leave out {@link #CRASH_DURING_OUTAGE}. Passing {@code values()} does not run it in such a check,
@@ -66,13 +67,13 @@ public enum DeliveryFault {
     /**
      * Kills the application while it cannot write its output. The check first makes the brokers reject writes to the output topic. If that
      * is not possible, the check stops the services that were registered with {@link DeliveryCheck#dependency}. The check then gives the
-     * application time to commit, and sends it SIGKILL. This fault is skipped without {@link DeliveryCheck#application}.
+     * application time to commit offsets, and sends it SIGKILL. This fault is skipped without {@link DeliveryCheck#application}.
      */
     CRASH_DURING_OUTAGE,
     /**
      * Blocks the network threads of the application's producers, so that sends neither succeed nor fail. The check then gives the
-     * application up to 6 seconds to commit, and sends it SIGKILL. This fault needs {@link DeliveryCheck#application} and an application
-     * that has a producer. Otherwise it is skipped, even if you select it.
+     * application up to 6 seconds to commit offsets, and sends it SIGKILL. This fault needs {@link DeliveryCheck#application} and an
+     * application that has a producer. Otherwise it is skipped, even if you select it.
      */
     CRASH_WHILE_SENDS_HANG,
     /**

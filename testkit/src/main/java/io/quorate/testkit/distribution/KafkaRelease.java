@@ -42,11 +42,11 @@ public record KafkaRelease(int major, int minor, int patch, String qualifier) im
     }
 
     /**
-     * Returns whether this is the given release line or a later one.
+     * Returns whether this release has at least the given major and minor version.
      *
      * @param otherMajor the major version to compare with
      * @param otherMinor the minor version to compare with
-     * @return whether this release is of that line or later
+     * @return {@code true} if this release is {@code otherMajor.otherMinor} or later
      */
     public boolean isAtLeast(int otherMajor, int otherMinor) {
         return major > otherMajor || (major == otherMajor && minor >= otherMinor);

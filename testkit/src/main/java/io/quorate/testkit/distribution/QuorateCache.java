@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal, public only for another package of Quorate: a cache directory for files that are slow to create. It may be deleted at any time;
- * its contents are recreated.
+ * Internal class that manages a cache directory for files that are slow to create. The directory may be deleted at any time; its contents
+ * are recreated. The class is public only because another Quorate package uses it.
  *
  * <p>The system property {@value #PROPERTY} sets the location. The default is {@code $XDG_CACHE_HOME/quorate}, or {@code ~/.cache/quorate}
  * if that environment variable is not set.
@@ -26,11 +26,7 @@ public final class QuorateCache {
         this.root = root.toAbsolutePath().normalize();
     }
 
-    /**
-     * Returns the cache of this user.
-     *
-     * @return the cache that the system property, {@code XDG_CACHE_HOME} or the home directory names
-     */
+    /** {@return the current user's cache} The class description explains how its location is chosen. */
     public static QuorateCache ofUser() {
         return new QuorateCache(locate(System::getProperty, System::getenv));
     }
@@ -39,7 +35,7 @@ public final class QuorateCache {
      * Returns a cache in a directory of the caller's choice.
      *
      * @param root the directory; created when first needed
-     * @return a cache there
+     * @return the cache
      */
     public static QuorateCache in(Path root) {
         return new QuorateCache(root);

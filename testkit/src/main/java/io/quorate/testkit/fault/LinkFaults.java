@@ -52,7 +52,7 @@ public final class LinkFaults {
     /**
      * Limits the fault to connections with the given nodes. By default, connections with all nodes and all clients are affected.
      *
-     * @param nodeIds their ids
+     * @param nodeIds the ids of the peer nodes
      * @return this
      */
     public LinkFaults withNodes(int... nodeIds) {
@@ -93,7 +93,7 @@ public final class LinkFaults {
     /**
      * Limits the bandwidth of each link in each direction.
      *
-     * @param bytesPerSecond at least 1
+     * @param bytesPerSecond the limit in bytes per second; must be at least 1
      * @return a fault that lifts the limit when closed
      */
     public Fault throttle(long bytesPerSecond) {

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restarts all or selected nodes one at a time, the active controller last. Before and after each restart, it waits until the cluster has
- * {@linkplain Recovery recovered}.
+ * Restarts all or selected nodes one at a time, with the active controller last. Before and after each restart, it waits until the cluster
+ * has {@linkplain Recovery recovered}.
  */
 public final class RollingRestart {
     private final TestCluster cluster;
@@ -52,7 +52,7 @@ public final class RollingRestart {
     }
 
     /**
-     * Sets how long the cluster may take to recover, before the first restart and after each. If not set, 60 seconds.
+     * Sets how long the cluster may take to recover, before the first restart and after each restart. The default is 60 seconds.
      *
      * @param timeout the maximum time to wait
      * @return this
@@ -63,7 +63,7 @@ public final class RollingRestart {
     }
 
     /**
-     * Sets the Kafka distribution to install on each node during its restart. By default, each node keeps its own.
+     * Sets the Kafka distribution to install on each node during its restart. By default, each node keeps its current distribution.
      *
      * @param newDistribution the distribution to install
      * @return this
@@ -74,7 +74,7 @@ public final class RollingRestart {
     }
 
     /**
-     * Sets which nodes are restarted. If not set, all.
+     * Sets which nodes are restarted. By default, all nodes are restarted.
      *
      * @param newNodeIds the node ids. If you pass none, no node is restarted
      * @return this

@@ -28,15 +28,11 @@ public record Anomaly(Kind kind, TopicPartition partition, String producer, int 
         ABORTED_READ,
         /** A consumed record was later replaced by another at the same offset. Reported only as a count. */
         REWRITTEN,
-        /** The group's committed offset fell below an acknowledged commit. This does not refer to a record. */
+        /** The group's committed offset fell below an acknowledged commit. This kind of anomaly does not refer to a record. */
         COMMIT_REGRESSED
     }
 
-    /**
-     * Returns the anomaly in one line.
-     *
-     * @return the kind, the record and its location
-     */
+    /** {@return a one-line description with the kind of anomaly, the record and its location} */
     public String describe() {
         if (kind == Kind.COMMIT_REGRESSED) {
             return "commit regressed: the group's committed offset of %s %s"

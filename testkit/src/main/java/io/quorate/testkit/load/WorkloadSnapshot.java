@@ -11,12 +11,12 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The progress of a running workload. The values are not sampled atomically.
  *
- * @param running how long the load has been running
- * @param acknowledged records acknowledged so far
- * @param read offsets that the group has read so far
+ * @param running how long the workload has been running
+ * @param acknowledged the number of records acknowledged so far
+ * @param read the number of offsets that the workload's consumer group has read so far
  * @param lag the group's lag in records, as last reported to its members by the brokers
  * @param failures the number of producer and consumer calls that have failed so far
- * @param sinceLastAck for each partition the time since its last acknowledgement; zero once the load has stopped
+ * @param sinceLastAck the time since each partition's last acknowledgement; zero once the workload has stopped
  */
 public record WorkloadSnapshot(
         Duration running,
@@ -35,15 +35,14 @@ public record WorkloadSnapshot(
     }
 
     /**
-     * Returns the longest time that any partition has currently gone without an acknowledgement.
-     *
-     * @return the longest of {@link #sinceLastAck()}
+     * {@return the longest time that any partition has currently gone without an acknowledgement} This is the largest value in
+     * {@link #sinceLastAck()}.
      */
     public Duration longestSinceLastAck() {
         return sinceLastAck.values().stream().max(Comparator.naturalOrder()).orElse(Duration.ZERO);
     }
 
-    /** {@return the snapshot in one line} */
+    /** {@return a one-line description of the snapshot} */
     public String describe() {
         return String.format(
                 Locale.ROOT,

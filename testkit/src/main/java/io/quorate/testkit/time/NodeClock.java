@@ -10,11 +10,7 @@ public final class NodeClock {
 
     private NodeClock() {}
 
-    /**
-     * Returns the shifted wall-clock time.
-     *
-     * @return as {@link System#currentTimeMillis} does
-     */
+    /** {@return the shifted wall-clock time, in milliseconds since the epoch} It replaces {@link System#currentTimeMillis}. */
     public static long currentTimeMillis() {
         return System.currentTimeMillis() + offsetMillis;
     }

@@ -33,7 +33,7 @@ public record UpgradeRecord(Instant at, Kind kind, Map<String, String> values) {
         GATE,
         /** An approval to continue. */
         APPROVAL,
-        /** The end of a part of the run, with its outcome. */
+        /** The end of an attempt to upgrade, finalize or roll back, with its outcome. */
         ENDED
     }
 

@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Stops, updates and starts the nodes of a cluster, which Kafka's API cannot do. Use {@link CommandLifecycle} or {@code
- * KubernetesLifecycle}, or implement it for your platform.
+ * Stops, updates and starts the nodes of a cluster, which Kafka's API cannot do. Use {@link CommandLifecycle} or
+ * {@code KubernetesLifecycle}, or implement this interface for your platform.
  *
  * <p>Every method must be idempotent, because a call may be repeated after a crash. No method decides whether an action is safe. The
  * {@linkplain io.quorate.upgrade.execute.RollingUpgradeCoordinator coordinator} checks safety before it calls the method. Methods that
@@ -28,7 +28,7 @@ import java.util.Set;
  */
 public interface BrokerLifecycle {
     /**
-     * Returns the state of a node's process and its release. Changes nothing.
+     * Returns the state of a node's process, and the node's Kafka release. Changes nothing.
      *
      * @param nodeId the node id
      * @return the status. If the node is unreachable, return {@code UNKNOWN}. Do not guess the state or throw an exception
@@ -50,7 +50,8 @@ public interface BrokerLifecycle {
 
     /**
      * Installs a release for the node's next start. With {@link SwapOrder#STOP_INSTALL_START} the coordinator stops the node before this
-     * call. This method does not affect the process, the log directories or the configuration. Does nothing if that release is installed.
+     * call. This method does not affect the process, the log directories or the configuration. Does nothing if that release is already
+     * installed.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -82,11 +83,7 @@ public interface BrokerLifecycle {
      */
     void start(Fence fence, int nodeId);
 
-    /**
-     * Returns whether a release is installed before or after the node is stopped.
-     *
-     * @return if not overridden, {@link SwapOrder#STOP_INSTALL_START}
-     */
+    /** {@return whether a release is installed before or after the node is stopped} The default is {@link SwapOrder#STOP_INSTALL_START}. */
     default SwapOrder swapOrder() {
         return SwapOrder.STOP_INSTALL_START;
     }
@@ -94,7 +91,7 @@ public interface BrokerLifecycle {
     /**
      * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing. If a
      * controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} of kind {@code FAILED}. The rollback of a
-     * migration then does not start that controller.
+     * ZooKeeper-to-KRaft migration then does not start that controller.
      *
      * @param nodeId the node id
      * @return the id. If the id is unavailable, the coordinator cannot verify in advance that this lifecycle manages the right cluster. It
@@ -120,7 +117,7 @@ public interface BrokerLifecycle {
      * Checks the node's host for restrictions on restarts and config changes. Changes nothing.
      *
      * @param nodeId the node id
-     * @return the limits; by default none. If the result is unavailable, the plan contains a warning
+     * @return the restrictions; by default there are none. If the result is unavailable, the plan contains a warning
      */
     default Observed<HostLimits> hostLimits(int nodeId) {
         return Observed.present(HostLimits.NONE);
@@ -141,7 +138,7 @@ public interface BrokerLifecycle {
     /**
      * Checks whether {@link #applyConfig} can apply the given changes so that each node gets its own change and no other. Changes nothing.
      *
-     * @param changes the change of each node by id; the change is empty for a node that must keep its settings
+     * @param changes the change for each node, by node id; the change is empty for a node that must keep its settings
      * @return the reasons why the changes cannot be applied, each with a remedy. If the list is not empty, the plan cannot be executed. By
      *     default, the list is empty
      */
@@ -156,7 +153,7 @@ public interface BrokerLifecycle {
      *
      * @param nodeId the node id
      * @return the offset, or empty if the node has no snapshot. If the result is unavailable, a rollback that lowers a feature level is
-     *     blocked, unless the coordinator has a {@code fixedSnapshotWait}
+     *     blocked, unless {@code fixedSnapshotWait} is set on the coordinator's builder
      */
     default Observed<OptionalLong> latestMetadataSnapshot(int nodeId) {
         return notAvailable("latest metadata snapshot of node " + nodeId);
@@ -166,8 +163,8 @@ public interface BrokerLifecycle {
      * Returns the Java version for the node's next start.
      *
      * @param nodeId the node id
-     * @return the feature version, for example 17. Kafka 4.0 needs Java 17. If the result is unavailable, the preflight checks report that
-     *     the Java version was not checked. If you know only the Java version of the running process, return that version in an
+     * @return the feature version, for example 17. Kafka 4.0 needs Java 17 or later. If the result is unavailable, the preflight checks
+     *     report that the Java version was not checked. If you know only the Java version of the running process, return that version in an
      *     {@link Observed.Partial}. If a version returned in this way is too old, the plan contains a warning but can still be executed
      */
     default Observed<Integer> javaVersion(int nodeId) {
@@ -178,8 +175,8 @@ public interface BrokerLifecycle {
      * Returns a JMX attribute of the node.
      *
      * @param nodeId the node id
-     * @param objectName for example {@code kafka.server:type=KafkaServer,name=BrokerState}
-     * @param attribute for example {@code Value}
+     * @param objectName the MBean name, for example {@code kafka.server:type=KafkaServer,name=BrokerState}
+     * @param attribute the attribute name, for example {@code Value}
      * @return the attribute's value. The coordinator uses metrics to detect log recovery, and then waits longer for the node to start. If
      *     the value is unavailable, the coordinator waits longer only if {@link #serverLog} shows progress
      */
@@ -188,11 +185,11 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns a JMX attribute of all MBeans of the node that match a pattern.
+     * Returns a JMX attribute from each of the node's MBeans whose name matches a pattern.
      *
      * @param nodeId the node id
-     * @param pattern for example {@code kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*}
-     * @param attribute for example {@code Count}
+     * @param pattern the MBean name pattern, for example {@code kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*}
+     * @param attribute the attribute name, for example {@code Count}
      * @return the values by MBean name. If the result is unavailable, clients that are too old for Kafka 4.0 are not detected. In that
      *     case, the coordinator also depends on {@link #serverLog} to follow a KRaft broker's log recovery. It extends the timeout for the
      *     broker's start only if that log shows progress
@@ -216,7 +213,7 @@ public interface BrokerLifecycle {
      * Returns the ERROR and FATAL log lines of the current or most recent process, newest last.
      *
      * @param nodeId the node id
-     * @return at most 100 lines. If the result is unavailable, errors that appear only in the log go unnoticed
+     * @return a list of at most 100 lines. If the result is unavailable, errors that appear only in the log go unnoticed
      */
     default Observed<List<String>> loggedErrors(int nodeId) {
         return notAvailable("logged errors of node " + nodeId);
@@ -249,7 +246,7 @@ public interface BrokerLifecycle {
      * Formats the storage of a controller from its static configuration ({@code kafka-storage.sh format}), unless it is already formatted.
      *
      * @param fence the caller's run id and fencing token
-     * @param nodeId the node id; it must be stopped
+     * @param nodeId the node id; the node must be stopped
      * @param clusterId the id of the cluster
      * @throws FencedException if another coordinator has taken over; nothing was done
      * @throws LifecycleException if formatting failed, or this method is not overridden
@@ -263,7 +260,7 @@ public interface BrokerLifecycle {
      * stores topic partitions.
      *
      * @param fence the caller's run id and fencing token
-     * @param nodeId the node id; it must be stopped
+     * @param nodeId the node id; the node must be stopped
      * @throws FencedException if another coordinator has taken over; nothing was done
      * @throws LifecycleException if the deletion failed, or this method is not overridden
      */
@@ -304,9 +301,9 @@ public interface BrokerLifecycle {
      *
      * @param nodeId the node id
      * @param keys the keys that a run is about to change
-     * @return the unresolved text of each given key that refers to a provider, or {@code [hidden]} if the text may also contain a secret.
-     *     If the result is unavailable and the node has {@code config.providers}, a rollback restores the whole configuration that
-     *     {@link #keepSettings} saved
+     * @return the unresolved values of the given keys. A key is included only if its value refers to a config provider. A value that may
+     *     also contain a secret is replaced with {@code [hidden]}. If the result is unavailable and the node has {@code config.providers},
+     *     a rollback restores the whole configuration that {@link #keepSettings} saved
      */
     default Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
         return notAvailable("references to config providers of node " + nodeId);

@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link CommandLifecycle} that calls the script {@code quorate-node} through OpenSSH's {@code ssh}, which must be on the path.
- * The {@code ssh} command runs with {@code BatchMode=yes} and never prompts. Therefore the private key must be usable without a passphrase
- * or through an agent, and the host keys must be known. Every call opens a new ssh connection, unless you set {@code ControlMaster},
- * {@code ControlPath} and {@code ControlPersist}.
+ * Builds a {@link CommandLifecycle} that calls the script {@code quorate-node} through OpenSSH's {@code ssh}, which must be on the
+ * {@code PATH}. The {@code ssh} command runs with {@code BatchMode=yes} and never prompts. Therefore the private key must be usable without
+ * a passphrase or through an agent, and the host keys must be known. Every call opens a new ssh connection, unless you set
+ * {@code ControlMaster}, {@code ControlPath} and {@code ControlPersist}.
  *
  * <p>Not thread-safe.
  */
@@ -101,7 +101,7 @@ public final class SshLifecycleBuilder {
     }
 
     /**
-     * Runs the script as root, through {@code sudo -n}. If not called, it runs as the user who logs in.
+     * Runs the script as root, through {@code sudo -n}. By default, the script runs as the user who logs in.
      *
      * @return this builder
      */
@@ -111,7 +111,7 @@ public final class SshLifecycleBuilder {
     }
 
     /**
-     * Sets where the script is on the hosts. If not set, {@code quorate-node} must be on the path.
+     * Sets where the script is on the hosts. If not set, {@code quorate-node} must be on the {@code PATH}.
      *
      * @param path a path without spaces or other characters that a shell interprets
      * @return this builder
@@ -123,8 +123,8 @@ public final class SshLifecycleBuilder {
     }
 
     /**
-     * Sets how long one call may take, login included. The default is 60 seconds. A controlled shutdown may take longer, because separate
-     * calls poll for its completion.
+     * Sets how long one call may take, login included. The default is 60 seconds. This timeout does not limit a controlled shutdown,
+     * because separate calls poll for its completion.
      *
      * @param value a positive duration
      * @return this builder

@@ -3,7 +3,7 @@ package io.quorate.upgrade.lifecycle;
 
 /** Whether a lifecycle installs the new binaries before or after it stops a node. */
 public enum SwapOrder {
-    /** The process is stopped, then binaries and configuration are replaced, then it is started. Used for plain hosts. */
+    /** The node is stopped, its binaries and configuration are replaced, and the node is started again. Plain hosts use this order. */
     STOP_INSTALL_START,
     /**
      * Binaries and configuration are staged without affecting the running process. When that process stops, the platform starts a new

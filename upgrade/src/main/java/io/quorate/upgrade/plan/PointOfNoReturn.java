@@ -10,7 +10,7 @@ package io.quorate.upgrade.plan;
 public record PointOfNoReturn(Where where, String description) {
     /** The kind of step that makes an upgrade irreversible. */
     public enum Where {
-        /** There is none: every step can be rolled back. */
+        /** There is no point of no return: every step can be rolled back. */
         NOWHERE,
         /** The upgrade becomes irreversible when the first broker starts without the old {@code inter.broker.protocol.version}. */
         PROTOCOL_ROLL,

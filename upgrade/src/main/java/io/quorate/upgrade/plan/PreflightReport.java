@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /**
  * The results of all preflight checks.
  *
- * @param findings one for each check that was made, in the order of {@link PreflightCheck}
+ * @param findings one finding for each check that was made, in the order of {@link PreflightCheck}
  */
 public record PreflightReport(List<PreflightFinding> findings) {
     /** Copies the findings. */
@@ -38,11 +38,7 @@ public record PreflightReport(List<PreflightFinding> findings) {
         return findings.stream().map(PreflightFinding::describe).collect(Collectors.joining("\n"));
     }
 
-    /**
-     * Returns the report as a JSON object with {@code passed} and {@code findings}. See {@code docs/json.md}.
-     *
-     * @return the JSON
-     */
+    /** {@return the report as a JSON object with {@code passed} and {@code findings}} See {@code docs/json.md}. */
     public String toJson() {
         return JsonWriter.lines(
                 JsonObject.of("passed", isPassed()).put("findings", JsonParts.each(findings, finding -> JsonObject.of(

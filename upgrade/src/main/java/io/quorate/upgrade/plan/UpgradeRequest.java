@@ -112,12 +112,12 @@ public final class UpgradeRequest {
         return change;
     }
 
-    /** {@return the changes for the nodes of one role} */
+    /** {@return the role-specific config changes, by role} */
     public Map<NodeRole, ConfigChange> roleChanges() {
         return roleChanges;
     }
 
-    /** {@return the changes for one node, by node id} */
+    /** {@return the node-specific config changes, by node id} */
     public Map<Integer, ConfigChange> nodeChanges() {
         return nodeChanges;
     }
@@ -153,7 +153,7 @@ public final class UpgradeRequest {
         return optionalFeatures;
     }
 
-    /** {@return the controllers that were listed in addition to the quorum's voters} */
+    /** {@return the controllers that were added with {@link Builder#controller}, in addition to the quorum's voters} */
     public Set<Integer> controllers() {
         return controllers;
     }
@@ -257,7 +257,7 @@ public final class UpgradeRequest {
         /**
          * Sets the changes for the nodes of one role. By default, there are no changes by role. A change for a role takes precedence over
          * the change for all nodes. A combined node gets the changes for both {@code BROKER} and {@code CONTROLLER}. A change for
-         * {@code COMBINED} takes precedence over both.
+         * {@code COMBINED} takes precedence over those two changes.
          *
          * <p>If a rolling restart has a change for any role, dedicated controllers that get no change are not restarted. To restart such
          * controllers anyway, list them in {@link #onlyNodes}.
@@ -291,7 +291,7 @@ public final class UpgradeRequest {
          * @param nodeIds the nodes, which replace those of an earlier call; the plan is refused if the cluster lacks one of them
          * @return this builder
          * @throws IllegalArgumentException if the set is empty
-         * @throws IllegalStateException if this is an upgrade, which must reach every node
+         * @throws IllegalStateException if this is an upgrade, which must include every node
          */
         public Builder onlyNodes(Set<Integer> nodeIds) {
             if (target.isPresent()) {

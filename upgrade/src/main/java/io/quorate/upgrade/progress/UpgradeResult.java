@@ -42,9 +42,12 @@ public record UpgradeResult(
         FINISHED,
         /** Every node runs the previous release and settings again, and the cluster was verified. */
         ROLLED_BACK,
-        /** The run could not continue safely. Fix the cause and repeat the call, start a plan with corrected settings, or roll back. */
+        /**
+         * The run could not continue safely. You can repeat the call after fixing the cause, start a plan with corrected settings, or roll
+         * back.
+         */
         BLOCKED,
-        /** The run was aborted after completing the restarts in progress. Starting the same plan again resumes it. */
+        /** The run was aborted. It first completed the restarts in progress. Starting the same plan again resumes it. */
         ABORTED,
         /**
          * This process stopped executing the run without waiting for the restarts in progress. Nodes may be down, so start the same plan
@@ -95,10 +98,8 @@ public record UpgradeResult(
     }
 
     /**
-     * Returns the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code runId}, {@code began},
-     * {@code ended}, {@code reasons}, {@code warnings} and {@code timings}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the result as a JSON object with {@code success}, {@code text}, {@code outcome}, {@code runId}, {@code began},
+     * {@code ended}, {@code reasons}, {@code warnings} and {@code timings}} See {@code docs/json.md}.
      */
     @Override
     public String toJson() {
