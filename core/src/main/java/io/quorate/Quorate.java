@@ -102,7 +102,7 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return a connection to a cluster without security settings; see {@link #connect(Map)}}
+     * {@return a connection that uses no security settings; see {@link #connect(Map)}}
      * @param bootstrapServers {@code HOST:PORT}, or a comma-separated list of them
      */
     public static Quorate connect(String bootstrapServers) {
@@ -110,21 +110,25 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Creates the clients for a cluster, which need not be running. An outage or a wrong password is reported by the first call, with the
-     * address and the cause. Without TLS, this method waits up to half a second to detect the protocol of the ports. Login modules and
-     * config providers are loaded with this thread's context class loader, whichever thread makes a call later. An application's settings
-     * for groups, transactions, acknowledgements, serializers and interceptors are ignored. A {@code client.id} reaches the brokers
-     * unchanged, so its quotas apply. If {@code client.id} is set, Quorate's clients register no MBeans, so that they do not displace the
-     * MBeans of the application's clients with the same id.
+     * Creates the clients for a cluster. The cluster does not have to be running yet. An outage or a wrong password is reported by the
+     * first call, with the address and the cause. Without TLS, this method waits up to half a second to detect the protocol of the ports.
+     * Config providers are supported. Login modules and config providers are loaded with this thread's context class loader, whichever
+     * thread makes a call later.
      *
-     * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or {@code fetch.max.wait.ms} is kept,
-     * and config providers work. {@code enable.idempotence=false} is respected, because some Kafka services need it. A retry can then write
-     * a record twice. {@code auto.offset.reset}, {@code isolation.level}, {@code linger.ms} and {@code fetch.min.bytes} are replaced with
-     * Quorate's own values. The producer has one request in flight for each broker, so that retries keep the order. Raise
-     * {@code batch.size} to send records faster. The overloads that take a file read it as properties in UTF-8, falling back to ISO-8859-1.
-     * To use a Spring Boot or Quarkus configuration file, pass {@code ClientConfigFile.read(file, profiles).config(role)}.
+     * <p>You can pass an application's client settings. Its settings for groups, transactions, acknowledgements, serializers and
+     * interceptors are ignored. A {@code client.id} reaches the brokers unchanged, so its quotas apply. If {@code client.id} is set,
+     * Quorate's clients register no MBeans, so that they do not displace the MBeans of the application's clients with the same id.
      *
-     * @param settings Kafka client settings, with {@code bootstrap.servers}
+     * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or {@code fetch.max.wait.ms} is kept.
+     * {@code enable.idempotence=false} is respected, because some Kafka services need it. A retry can then write a record twice.
+     * {@code auto.offset.reset}, {@code isolation.level}, {@code linger.ms} and {@code fetch.min.bytes} are replaced with Quorate's own
+     * values. The producer has one request in flight for each broker, so that retries keep the order. Raise {@code batch.size} to send
+     * records faster.
+     *
+     * <p>The overloads that take a file read it as properties in UTF-8, falling back to ISO-8859-1. To use a Spring Boot or Quarkus
+     * configuration file, pass {@code ClientConfigFile.read(file, profiles).config(role)}.
+     *
+     * @param settings Kafka client settings, which must include {@code bootstrap.servers}
      * @return the connection, which the caller closes
      * @throws IllegalArgumentException if there is no address, if none of the host names resolves, or if Kafka's client refuses a setting.
      *     This method does not wait for a host name to become resolvable
@@ -135,15 +139,16 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * {@return a connection; see {@link #connect(Map)}}
-     * @param settings Kafka client settings, with {@code bootstrap.servers}
+     * @param settings Kafka client settings, which must include {@code bootstrap.servers}
      */
     public static Quorate connect(Properties settings) {
         return connector().connect(settings);
     }
 
     /**
-     * {@return a connection, as from {@link #connect(Map)}; an unreadable file causes an {@code UncheckedIOException}}
-     * @param commandConfig the file that Kafka's tools take as {@code --command-config}, with {@code bootstrap.servers}
+     * {@return a connection that uses the settings in a file} See {@link #connect(Map)}. An unreadable file causes an
+     * {@code UncheckedIOException}.
+     * @param commandConfig the file that Kafka's tools take as {@code --command-config}; it must include {@code bootstrap.servers}
      */
     public static Quorate connect(Path commandConfig) {
         return connector().connect(commandConfig);
@@ -293,13 +298,17 @@ public final class Quorate implements AutoCloseable {
         return assumeVisible ? configs.assumeAllTopicsVisible() : configs;
     }
 
-    /** {@return the API for individual topic operations: list, create, plan more partitions, and read configs, offsets and readers} */
+    /**
+     * {@return the API for individual topic operations} It lists and creates topics, plans partition increases, reads a topic's configs and
+     * offsets, and finds the groups that consume a topic.
+     */
     public TopicOperations topicOperations() {
         return TopicOperations.using(admin, callTimeout);
     }
 
     /**
-     * {@return the API for reading, sending and copying records; throws {@code IllegalStateException} unless created by {@code connect}}
+     * {@return the API for reading, sending and copying records} This method throws an {@code IllegalStateException} if this
+     * {@code Quorate} was not created by {@code connect}.
      */
     public Records records() {
         if (records == null) {
@@ -357,7 +366,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return the API for claims, the expiring locks that prevent conflicts between tools; claims need an instance from {@code connect}}
+     * {@return the API for claims, the expiring locks that prevent conflicts between tools} Claims work only if this {@code Quorate} was
+     * created by {@code connect}.
      */
     public Claims claims() {
         return claims;
@@ -366,7 +376,7 @@ public final class Quorate implements AutoCloseable {
     /**
      * {@return an instance that shares this connection but uses other settings for its {@linkplain Claims claims}} The settings also apply
      * to the claims that reassignments and other operations take. Closing either instance closes both.
-     * @param settings for example {@code claims -> claims.heldBy("healer-1")}
+     * @param settings a function that changes the claim settings, for example {@code claims -> claims.heldBy("healer-1")}
      */
     @CheckReturnValue
     public Quorate withClaims(UnaryOperator<Claims> settings) {
@@ -383,7 +393,7 @@ public final class Quorate implements AutoCloseable {
         return withClaims(own -> own.under(claim));
     }
 
-    /** {@return the {@code Admin} client; after {@link #using}, the caller owns it} */
+    /** {@return the {@code Admin} client} If the client was passed to {@link #using}, the caller owns it. */
     public Admin admin() {
         return admin;
     }
@@ -403,7 +413,10 @@ public final class Quorate implements AutoCloseable {
         return time;
     }
 
-    /** Closes the clients that {@code connect} created, and ends running reads of records. Does nothing after {@link #using}. */
+    /**
+     * Closes the clients that {@code connect} created, and ends running reads of records. Does nothing if this instance was created by
+     * {@link #using}.
+     */
     @Override
     public void close() {
         if (records != null) {
@@ -448,9 +461,9 @@ public final class Quorate implements AutoCloseable {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic. Quorate cannot verify this permission if the principal lacks DESCRIBE
-         * on the cluster, or if the cluster reports neither log dirs nor ACLs. By default, Quorate then refuses operations that could harm
-         * a topic that the principal cannot see. Topics that are known to be hidden are reported regardless of this setting.
+         * Tells Quorate to assume that the principal may describe every topic. Quorate cannot verify this permission if the principal lacks
+         * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. By default, Quorate then refuses operations that
+         * could harm a topic that the principal cannot see. Topics that are known to be hidden are reported regardless of this setting.
          *
          * @return this builder
          */

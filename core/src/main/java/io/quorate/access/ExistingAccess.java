@@ -53,10 +53,10 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
     }
 
     /**
-     * Converts ACLs, quotas and users into a declaration.
+     * Converts ACLs, quotas and users into a policy.
      *
      * @param access the ACLs, quotas and users from a cluster or a backup
-     * @return the declaration
+     * @return the policy, and a message for each item that it leaves out
      */
     public static ExistingAccess of(AccessBackup access) {
         List<String> leftOut = new ArrayList<>();

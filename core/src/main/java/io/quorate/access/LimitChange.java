@@ -4,7 +4,9 @@ package io.quorate.access;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Internal, public only for other packages of Quorate: how a desired quota value compares with the current one. */
+/**
+ * How a desired quota value compares with the current one. This type is internal; it is public only because other Quorate packages use it.
+ */
 public enum LimitChange {
     /** The values are equal. */
     SAME,
@@ -20,7 +22,7 @@ public enum LimitChange {
      *
      * @param wanted the desired values, by key
      * @param seen the current values, by key
-     * @return the change for each wanted key
+     * @return the change for each key in {@code wanted}
      */
     public static Map<String, LimitChange> of(Map<String, Double> wanted, Map<String, Double> seen) {
         Map<String, LimitChange> changes = new TreeMap<>();

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * @param clusterId the cluster's id
  * @param observedAt when the cluster was read
  * @param features the finalized feature levels
- * @param racks by node id, the rack of each registered broker, if it has one
+ * @param racks the rack of each registered broker, by node id; empty for a broker without a rack
  * @param topics the topics by name, without internal topics
  * @param configs dynamic configs by scope and name; all scopes are present
  * @param groups the consumer groups, by group id
@@ -53,8 +53,8 @@ public record ClusterBackup(
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
     /**
-     * The kinds of data that a backup omits. Each backup file repeats this list. If a backup does contain share groups and Streams groups,
-     * the list in its file leaves those group types out.
+     * The kinds of data that a backup omits. Each backup file repeats this list. The list names share groups and Streams groups, but some
+     * backups do contain such groups. The file of such a backup does not list them as omitted.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",
@@ -67,7 +67,7 @@ public record ClusterBackup(
             "transactions and ids of producers",
             "share groups, Streams groups and groups of Connect workers");
 
-    /** Copies the sections, sorted. */
+    /** Copies and sorts the sections. */
     public ClusterBackup {
         racks = Sections.map(racks, Sections::sorted);
         topics = Sections.map(topics, Sections::sorted);
@@ -76,8 +76,8 @@ public record ClusterBackup(
     }
 
     /**
-     * Creates a backup of topics, topic configs and groups, without calling the cluster. The other sections are {@link Gap.Kind#NOT_ASKED};
-     * {@link io.quorate.backup.observe.ClusterExport} reads all sections.
+     * Creates a backup of topics, topic configs and groups, without calling the cluster. The other sections are marked as
+     * {@link Gap.Kind#NOT_ASKED}; {@link io.quorate.backup.observe.ClusterExport} reads all sections.
      *
      * @param state the cluster state, which must include features, topics and topic configs. If it also includes reassignments, a partition
      *     that is being reassigned is saved with its target replicas
@@ -113,7 +113,7 @@ public record ClusterBackup(
     /**
      * Returns the dynamic configs of one resource type.
      *
-     * @param scope topics, brokers, groups or subscriptions
+     * @param scope the resource type: topics, brokers, groups or client metrics subscriptions
      * @return the configs by resource name; resources without dynamic configs may be omitted
      */
     public Observed<Map<String, ConfigBackup>> configs(ConfigScope scope) {
@@ -159,8 +159,7 @@ public record ClusterBackup(
      *
      * @param file a file that {@link #writeTo} has written
      * @return the backup
-     * @throws BackupException if the file cannot be read, is not a backup or is truncated, or has another schema
-     *     version
+     * @throws BackupException if the file cannot be read, is not a backup, is truncated, or has an unsupported schema version
      */
     public static ClusterBackup readFrom(Path file) {
         return BackupReader.read(file);
@@ -232,7 +231,7 @@ public record ClusterBackup(
         /**
          * Sets the configs of one resource type. Default: not requested.
          *
-         * @param scope topics, brokers, groups or subscriptions
+         * @param scope the resource type: topics, brokers, groups or client metrics subscriptions
          * @param section the section
          * @return this builder
          */

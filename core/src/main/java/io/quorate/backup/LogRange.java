@@ -12,7 +12,7 @@ public record LogRange(long start, long end) {
      * Returns whether a group can resume at an offset.
      *
      * @param offset the next offset to read
-     * @return {@code true} if it is in the log, or just after its last record
+     * @return {@code true} if the offset is in the log, or just after the log's last record
      */
     public boolean contains(long offset) {
         return start <= offset && offset <= end;

@@ -12,14 +12,14 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 /**
  * The quotas of one entity.
  *
- * @param entity the name by entity type, for example {@code user -> alice}; an empty name denotes the default entity
- * @param limits the limit by key, for example {@code producer_byte_rate -> 1048576.0}
+ * @param entity a map from entity type to name, for example {@code user -> alice}; an empty {@code Optional} denotes the default entity
+ * @param limits the quota values by key, for example {@code producer_byte_rate -> 1048576.0}
  */
 public record QuotaBackup(Map<String, Optional<String>> entity, Map<String, Double> limits) {
     /** By entity: the order in the document. */
     static final Comparator<QuotaBackup> ORDER = Comparator.comparing(QuotaBackup::subject);
 
-    /** Copies both maps, sorted. */
+    /** Copies and sorts both maps. */
     public QuotaBackup {
         entity = Collections.unmodifiableMap(new TreeMap<>(entity));
         limits = Collections.unmodifiableMap(new TreeMap<>(limits));
@@ -29,7 +29,7 @@ public record QuotaBackup(Map<String, Optional<String>> entity, Map<String, Doub
      * Creates an instance from quotas as the Admin API describes them.
      *
      * @param entity the quota entity
-     * @param limits the limit by key
+     * @param limits the quota values by key
      * @return the quotas
      */
     public static QuotaBackup of(ClientQuotaEntity entity, Map<String, Double> limits) {

@@ -17,9 +17,9 @@ public enum ClientGoal {
     LOW_LATENCY,
     /** The client favors high throughput. */
     HIGH_THROUGHPUT,
-    /** An admin client that changes the cluster. */
+    /** The client is an admin client that changes the cluster. */
     OPERATIONS,
-    /** A read-only admin client that polls frequently. */
+    /** The client is a read-only admin client that polls frequently. */
     MONITORING;
 
     boolean forbidsLoss() {

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * A client that is configured in a file, such as the producer of a Spring Boot application or a channel of Quarkus.
+ * A client that is configured in a file, such as the producer of a Spring Boot application or a Quarkus messaging channel.
  * {@link ClientAudit#audit(ConfiguredClient)} audits it. Immutable.
  */
 public final class ConfiguredClient {
@@ -82,10 +82,8 @@ public final class ConfiguredClient {
     }
 
     /**
-     * Returns the problems in the file itself: settings that are never passed to this client, values that prevent the application from
-     * starting, and parts that were not checked.
-     *
-     * @return the findings
+     * {@return the problems in the file itself} These are settings that are never passed to this client, values that prevent the
+     * application from starting, and parts that were not checked.
      */
     public List<AuditFinding> findings() {
         return findings;

@@ -58,7 +58,7 @@ public final class Claim {
     }
 
     /**
-     * {@return the same claim with an id}
+     * {@return a copy of this claim with the given id}
      * @param value the id
      */
     public Claim withId(String value) {

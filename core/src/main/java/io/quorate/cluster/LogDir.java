@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
  * A log dir of a broker.
  *
  * @param path the path on the broker
- * @param problem its error, for example that its disk failed; empty if it is healthy
+ * @param problem the error of the log dir, for example that its disk failed; empty if it is healthy
  * @param space the total and usable space of its volume; empty if the broker does not report it (before Kafka 3.3)
  * @param cordoned {@code true} if the broker does not automatically place new replicas here (KIP-1066); {@code false} if the broker does
  *     not report it (before Kafka 4.3)
@@ -41,9 +41,9 @@ public record LogDir(
      * Creates a log dir that is not cordoned.
      *
      * @param path the path on the broker
-     * @param problem its error
+     * @param problem the error of the log dir
      * @param space the total and usable space of its volume
-     * @param sizes the bytes of each replica in it
+     * @param sizes the size of each replica in bytes
      */
     public LogDir(String path, Optional<String> problem, Optional<Space> space, Map<TopicPartition, Long> sizes) {
         this(path, problem, space, false, sizes);
@@ -53,7 +53,7 @@ public record LogDir(
      * Returns the size of a replica in this log dir.
      *
      * @param partition the partition
-     * @return bytes, or empty if it has no replica here
+     * @return the size in bytes, or empty if the partition has no replica here
      */
     public OptionalLong size(TopicPartition partition) {
         Long size = sizes.get(partition);

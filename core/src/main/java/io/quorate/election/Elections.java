@@ -36,10 +36,10 @@ import org.apache.kafka.common.TopicPartition;
  * quorate.elections().apply(plan, Set.of(new TopicConsent("orders", Risk.DATA_LOSS))).requireSuccess();
  * }</pre>
  *
- * <p>Needs Kafka 2.4, {@code ALTER} on the cluster and {@code DESCRIBE} on the topics. Every method that reads the cluster throws
- * {@link io.quorate.observe.ClusterObservationException} if no broker responds before anything is changed, and
- * {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. Thread-safe. The caller owns {@code Admin} and
- * closes it.
+ * <p>Elections need Kafka 2.4 or later, {@code ALTER} on the cluster and {@code DESCRIBE} on the topics. Every method that reads the
+ * cluster throws {@link io.quorate.observe.ClusterObservationException} if no broker responds to the initial read, before anything has been
+ * changed. It throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. Thread-safe. The caller owns
+ * {@code Admin} and closes it.
  */
 public final class Elections {
     private final ElectionReader reader;
@@ -62,14 +62,17 @@ public final class Elections {
         return new Elections(new ElectionReader(calls, Objects.requireNonNull(time, "time"), false));
     }
 
-    /** {@return a copy that assumes that the principal may describe every topic if this permission cannot be verified} */
+    /**
+     * {@return a copy that assumes that no topic is hidden from the principal} The assumption applies only when Quorate cannot verify that
+     * the principal may describe every topic.
+     */
     public Elections assumeAllTopicsVisible() {
         return new Elections(new ElectionReader(reader.calls(), reader.time(), true));
     }
 
     /**
-     * Runs a preferred leader election for all partitions. Like {@link #electPreferred(Set)}, but the result is not a success if topics may
-     * be hidden from the principal.
+     * Runs a preferred leader election for all partitions. This method works like {@link #electPreferred(Set)}, but the result is not a
+     * success if topics may be hidden from the principal.
      *
      * @return the elected leaders, and the reason for each failure
      */
@@ -110,11 +113,12 @@ public final class Elections {
      * Plans to give offline partitions a leader although no in-sync replica is online. Changes nothing.
      *
      * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. It
-     * first compares the state of idempotent producers on each replica, which needs Kafka 2.8 and {@code READ} on the topic. That state
-     * expires after a day by default. If that state gives no evidence, the plan compares log sizes, which needs {@code DESCRIBE_CONFIGS}.
-     * The plan uses log sizes only if the topic's configs rule out retention, compaction and tiering, and the topic is not a Kafka Streams
-     * repartition topic. The plan cannot detect whether earlier configs or {@code deleteRecords} have shortened a log. If the principal
-     * lacks {@code READ} and {@code DESCRIBE_CONFIGS}, the plan states that it has no evidence of which replica has newer records.
+     * first compares the state of idempotent producers on each replica, which needs Kafka 2.8 or later and {@code READ} on the topic. That
+     * state expires after a day by default. If that state gives no evidence, the plan compares log sizes, which needs
+     * {@code DESCRIBE_CONFIGS}. The plan uses log sizes only if the topic's configs rule out retention, compaction and tiering, and the
+     * topic is not a Kafka Streams repartition topic. The plan cannot detect whether earlier configs or {@code deleteRecords} have
+     * shortened a log. If the principal lacks both {@code READ} and {@code DESCRIBE_CONFIGS}, the plan states that it has no evidence of
+     * which replica has newer records.
      *
      * @param partitions the partitions. A partition that has a leader is skipped. An empty set results in an empty plan
      * @return the plan
@@ -148,21 +152,23 @@ public final class Elections {
      * logs when they return.
      *
      * <p>Nothing is done if the plan has {@linkplain ElectionPlan#problems() problems}, if the plan is for another cluster, or if you have
-     * not accepted data loss for every affected topic. No leader is elected for a partition that has changed since planning. Kafka elects
-     * the first online replica, so this method moves the chosen replica to the front of the replica list if needed. It restores the order
-     * afterwards, even after a failure or an interrupt. If the order cannot be restored, the result is not a success and states the
-     * original order.
+     * not accepted data loss for every affected topic. No leader is elected for a partition that has changed since planning. An ongoing
+     * reassignment continues after the election.
      *
      * <p>A plan skips a partition that has no online replica. It also skips a partition if an online replica can become the leader without
      * an unclean election. A planned election is treated as successful if the chosen replica is already the leader, or if a broker in
      * {@link ElectionPlan.Choice#startFirst()} has become the leader since planning.
      *
-     * <p>An ongoing reassignment continues after the election. Kafka rejects a replica list that contains an unregistered broker. If this
-     * method must reorder such a list, it removes that broker, and you should add a replacement replica afterwards. If the election request
-     * times out twice and no leader appears, the original order is not restored, because the controller may still receive the request. If
-     * the thread is interrupted and the order cannot be restored, the thrown exception reports this failure as a suppressed exception.
+     * <p>Kafka elects the first online replica, so this method moves the chosen replica to the front of the replica list if needed. Kafka
+     * rejects a replica list that contains an unregistered broker. If this method must reorder such a list, it removes that broker, and you
+     * should add a replacement replica afterwards.
      *
-     * <p>A new leader may not report its end offset while the ISR is smaller than {@code min.insync.replicas}. In that case,
+     * <p>This method restores the order of the replicas after the election, even after a failure or an interrupt. If the order cannot be
+     * restored, the result is not a success and states the original order. If the election request times out twice and no leader appears,
+     * the original order is not restored, because the controller may still receive the request. If the thread is interrupted and the order
+     * cannot be restored, the thrown exception reports this failure as a suppressed exception.
+     *
+     * <p>A new leader might not report its end offset while the ISR is smaller than {@code min.insync.replicas}. In that case,
      * {@link ElectionResult#commitsBeyondEnd()} is incomplete. Listing committed offsets needs {@code DESCRIBE} on the groups.
      *
      * @param plan the plan
@@ -177,7 +183,7 @@ public final class Elections {
     }
 
     /**
-     * Reads the {@code --path-to-json-file} of {@code kafka-leader-election.sh}:
+     * Reads a file in the format of {@code kafka-leader-election.sh --path-to-json-file}:
      * <code>{"partitions":[{"topic":"orders","partition":0}]}</code>.
      *
      * @param file the file
@@ -190,7 +196,7 @@ public final class Elections {
     }
 
     /**
-     * Writes the {@code --path-to-json-file} of {@code kafka-leader-election.sh}, and replaces a file that exists.
+     * Writes a file in the format of {@code kafka-leader-election.sh --path-to-json-file}. An existing file is replaced.
      *
      * @param partitions the partitions
      * @param file the file

@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param type classic or consumer (KIP-848); unknown if the brokers do not report it (before Kafka 3.8)
  * @param phase the group state
  * @param members the number of members; empty if the group could not be described
- * @param partitions the partitions that have a committed offset of the group, or that are assigned to its members, sorted
+ * @param partitions the partitions for which the group has committed an offset, or that are assigned to its members, sorted
  * @param assignedTopics the topics currently assigned to its members; empty if the group could not be described
  */
 public record ConsumerGroup(
@@ -34,7 +34,7 @@ public record ConsumerGroup(
         OptionalInt members,
         Observed<Map<TopicPartition, GroupPartition>> partitions,
         Optional<Set<String>> assignedTopics) {
-    /** Copies the partitions, sorted. */
+    /** Copies and sorts the partitions. */
     public ConsumerGroup {
         partitions = sorted(partitions);
         assignedTopics = assignedTopics.map(Set::copyOf);
@@ -47,7 +47,7 @@ public record ConsumerGroup(
      * @param type classic or consumer
      * @param phase the group state
      * @param members the number of members
-     * @param partitions the partitions that have a committed offset of the group, or that are assigned to its members
+     * @param partitions the partitions for which the group has committed an offset, or that are assigned to its members
      */
     public ConsumerGroup(
             String groupId,
@@ -65,7 +65,7 @@ public record ConsumerGroup(
      * @param type classic or consumer
      * @param state the group state
      * @param members the number of members
-     * @param partitions the partitions that have a committed offset of the group, or that are assigned to its members
+     * @param partitions the partitions for which the group has committed an offset, or that are assigned to its members
      * @param assignedTopics the topics currently assigned to its members
      * @deprecated use the constructor with a {@link GroupPhase}, which works with every version of kafka-clients
      */
@@ -87,7 +87,7 @@ public record ConsumerGroup(
      * @param type classic or consumer
      * @param state the group state
      * @param members the number of members
-     * @param partitions the partitions that have a committed offset of the group, or that are assigned to its members
+     * @param partitions the partitions for which the group has committed an offset, or that are assigned to its members
      * @deprecated use the constructor with a {@link GroupPhase}, which works with every version of kafka-clients
      */
     @Deprecated
@@ -104,7 +104,7 @@ public record ConsumerGroup(
      * Returns the state as Kafka's {@code GroupState}.
      *
      * @return the state
-     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which lacks that type
+     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which has no {@code GroupState}
      */
     @Deprecated
     public GroupState state() {
@@ -126,10 +126,8 @@ public record ConsumerGroup(
     }
 
     /**
-     * Returns the group as a JSON object with {@code groupId}, {@code type}, {@code state}, {@code members}, {@code lag} and
-     * {@code partitions}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the group as a JSON object with {@code groupId}, {@code type}, {@code state}, {@code members}, {@code lag} and
+     * {@code partitions}} See {@code docs/json.md}.
      */
     public String toJson() {
         return JsonWriter.lines(GroupJson.group(this));

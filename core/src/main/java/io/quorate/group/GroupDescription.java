@@ -17,11 +17,11 @@ import org.apache.kafka.common.GroupType;
  * @param type classic, consumer, share or streams
  * @param phase the group state
  * @param coordinator the node that coordinates it
- * @param members its members, by id
+ * @param members its members, sorted by member id
  */
 public record GroupDescription(
         String groupId, GroupType type, GroupPhase phase, int coordinator, List<GroupMember> members) {
-    /** Copies the members, sorted. */
+    /** Copies and sorts the members. */
     public GroupDescription {
         members = members.stream()
                 .sorted(Comparator.comparing(GroupMember::memberId))
@@ -48,7 +48,7 @@ public record GroupDescription(
      * Returns the state as Kafka's {@code GroupState}.
      *
      * @return the state
-     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which lacks that type
+     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which has no {@code GroupState}
      */
     @Deprecated
     public GroupState state() {

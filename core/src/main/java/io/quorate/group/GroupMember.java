@@ -23,7 +23,7 @@ public record GroupMember(
         String host,
         Optional<String> rack,
         List<TopicPartition> assignment) {
-    /** Copies the assignment, sorted. */
+    /** Copies and sorts the assignment. */
     public GroupMember {
         assignment = assignment.stream().sorted(ByPartition.ORDER).toList();
     }

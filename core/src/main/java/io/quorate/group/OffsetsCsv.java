@@ -19,12 +19,12 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Reads and writes the CSV files that {@code kafka-consumer-groups.sh --reset-offsets} uses with {@code --from-file} and {@code --export}.
  * The script writes no header. A line is {@code topic,partition,offset} for one group, and {@code group,topic,partition,offset} for
- * several. A file is limited to 256 MiB, and a row to 1,048,576 characters. Semicolons or tabs, as spreadsheets save them, are also
- * accepted as separators.
+ * several. A file is limited to 256 MiB, and a row to 1,048,576 characters. Semicolons and tabs are also accepted as separators, because
+ * spreadsheets may use them.
  *
- * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is skipped. A line that could
- * be a damaged data row is reported as an error instead. For example, a title that is a single word or contains a number is accepted only
- * above a header.
+ * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is skipped, unless it could be
+ * a damaged data row, in which case it is reported as an error. A title that is a single word or contains a number could be such a row, so
+ * it is accepted only if a header follows it.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
@@ -55,8 +55,8 @@ public final class OffsetsCsv {
     /**
      * Reads the offsets of several groups, for {@link GroupChanges#planAll(Map)}.
      *
-     * @param file a file whose lines begin with the group
-     * @return the target of each group, by id
+     * @param file a file whose lines begin with the group id
+     * @return the offsets to reset each group to, by group id
      * @throws IOException if the file cannot be read
      * @throws IllegalArgumentException if a line is malformed, a partition is listed twice, or the file is empty
      */
@@ -65,24 +65,25 @@ public final class OffsetsCsv {
     }
 
     /**
-     * Writes the offsets that a plan would commit. A plan for {@link ResetTarget.Current} exports the current committed offsets.
+     * Returns CSV text with the offsets that a plan would commit. A plan for {@link ResetTarget.Current} exports the current committed
+     * offsets.
      *
      * @param plan the plan
      * @return lines of {@code topic,partition,offset}
      * @throws IllegalArgumentException if the plan is refused for a reason other than active members. Also thrown if the export could be
-     *     incomplete, because the group may have committed offsets in topics that the principal may not describe
+     *     incomplete, because a group may have committed offsets in topics that the principal may not describe
      */
     public static String of(ResetPlan plan) {
         return lines(plan, "");
     }
 
     /**
-     * Writes the offsets that several plans would commit.
+     * Returns CSV text with the offsets that several plans would commit.
      *
      * @param plans the plans
      * @return lines of {@code group,topic,partition,offset}
      * @throws IllegalArgumentException if a plan is refused for a reason other than active members. Also thrown if the export could be
-     *     incomplete, because the group may have committed offsets in topics that the principal may not describe
+     *     incomplete, because a group may have committed offsets in topics that the principal may not describe
      */
     public static String of(List<ResetPlan> plans) {
         return plans.stream()

@@ -34,23 +34,23 @@ public sealed interface ResetTarget {
     record Offset(long offset) implements ResetTarget {}
 
     /**
-     * The committed offset plus a number of offsets.
+     * The committed offset shifted forward or backward.
      *
-     * @param by positive to skip records, negative to reread them
+     * @param by the number of offsets to shift by; positive to skip records, negative to reread them
      */
     record Shift(long by) implements ResetTarget {}
 
     /**
-     * The first record at or after a time.
+     * The first record at or after the given time.
      *
-     * @param time the time; a time before 1970 selects the first record
+     * @param time the timestamp to search for. A value before 1970 selects the first record of the log
      */
     record Timestamp(Instant time) implements ResetTarget {}
 
     /**
-     * The first record that is no older than a duration.
+     * The first record that is no older than the given duration.
      *
-     * @param ago how long ago, counted from when the plan is made
+     * @param ago the maximum age of the record, measured from when the plan is made
      */
     record Ago(Duration ago) implements ResetTarget {}
 

@@ -95,7 +95,7 @@ public final class ClusterHealth {
         return clusterId;
     }
 
-    /** {@return the time at which reading the cluster began} */
+    /** {@return the time at which Quorate began to read the cluster} */
     public Instant observedAt() {
         return observedAt;
     }
@@ -131,7 +131,7 @@ public final class ClusterHealth {
     /**
      * Finds a finding by its kind.
      *
-     * @param kind for example {@code PartitionFinding.Offline.class}
+     * @param kind the class of the finding, for example {@code PartitionFinding.Offline.class}
      * @param <T> the kind
      * @return the finding, or empty if there is none of that kind
      */
@@ -147,7 +147,7 @@ public final class ClusterHealth {
     /**
      * Returns a human-readable report, which stays short regardless of the size of the cluster.
      *
-     * @return a line for the status and a few for each finding
+     * @return a line for the status and a few lines for each finding
      */
     public String describe() {
         boolean reached = findings.stream().noneMatch(SightFinding.Unreachable.class::isInstance);

@@ -21,7 +21,7 @@ public sealed interface HealthFinding extends Finding
     /**
      * Returns the stable id of this kind of finding, for dashboards, alerts and tests.
      *
-     * @return lower case with hyphens, for example {@code partitions-offline}
+     * @return the id, in lower case with hyphens, for example {@code partitions-offline}
      */
     String id();
 
@@ -47,7 +47,7 @@ public sealed interface HealthFinding extends Finding
         };
     }
 
-    /** {@return a human-readable description of the problem, whose length is bounded} */
+    /** {@return a human-readable description of the problem} The length of the description is bounded. */
     String what();
 
     /** {@return the same as {@link #what()}} */

@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads, sends and copies records. Get it from {@code Quorate.connect(...).records()}.
+ * Reads, sends and copies records. Get an instance from {@code Quorate.connect(...).records()}.
  *
  * <pre>{@code
  * records.last(RecordQuery.text("orders"), 10).records().forEach(System.out::println);
@@ -51,12 +51,12 @@ import org.jspecify.annotations.Nullable;
  * batch's offsets.
  *
  * <p>If a new leader cannot report its log end offset, the read ends at the last record that a consumer can fetch, and
- * {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless {@code fetch.max.bytes} is set. {@code follow}
- * notices new partitions within 5 s. If a copy is interrupted, the exception's message has the offsets at which to continue.
+ * {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless {@code fetch.max.bytes} is set.
  *
- * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Without {@code DESCRIBE_CONFIGS}, a missing key for a
- * compacted topic is noticed only by the broker, which rejects the whole batch. With {@code auto.create.topics.enable}, a topic that is
- * deleted during a write may be created again, because a producer cannot opt out of automatic topic creation.
+ * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Without {@code DESCRIBE_CONFIGS}, Quorate cannot tell
+ * that a topic is compacted. A record without a key then reaches the broker, which rejects the whole batch. With
+ * {@code auto.create.topics.enable}, a topic that is deleted during a write may be created again, because a producer cannot opt out of
+ * automatic topic creation.
  */
 public final class Records {
     private final Cluster cluster;
@@ -66,13 +66,13 @@ public final class Records {
     }
 
     /**
-     * Returns the operations for an {@code Admin} of your own. Most programs use {@code Quorate.records()} instead.
+     * Returns an instance that uses your own {@code Admin}. Most programs use {@code Quorate.records()} instead.
      *
      * @param admin a client of the cluster; the caller closes it
-     * @param clientSettings the settings for consumers and producers of the same cluster, with {@code bootstrap.servers}
-     * @param callTimeout how long a single call to the cluster may take, more than zero
+     * @param clientSettings the settings for consumers and producers of the same cluster; they must include {@code bootstrap.servers}
+     * @param callTimeout how long a single call to the cluster may take; must be positive
      * @param closed returns whether the {@code Admin} is being closed. Running reads end when it returns {@code true}
-     * @return the operations
+     * @return the instance
      * @throws IllegalArgumentException if the settings have no address
      */
     public static Records using(
@@ -84,7 +84,8 @@ public final class Records {
     }
 
     /**
-     * Reads the first records that a query selects: the first of each partition by offset, merged by timestamp.
+     * Reads the first records that a query selects. This method takes the records with the lowest offsets from each partition, merges them
+     * by timestamp, and returns the first {@code count} records.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -99,10 +100,12 @@ public final class Records {
     }
 
     /**
-     * Reads the last records that a query selects: the last of each partition by offset, merged by timestamp. Searches backwards, so the
-     * size of the topic does not matter, unless a filter selects few records. If a record has a lower timestamp than the records just
-     * before it in its partition, the merge uses their higher timestamp for it. An out-of-order timestamp therefore does not exclude a
-     * recently written record. Only the result and one fetch are kept in memory.
+     * Reads the last records that a query selects. This method takes the records with the highest offsets from each partition, merges them
+     * by timestamp, and returns the last {@code count} records. It searches backwards, so the size of the topic does not matter, unless a
+     * filter selects few records. Only the result and one fetch are kept in memory.
+     *
+     * <p>A record may have an earlier timestamp than the records just before it in its partition. The merge treats such a record as if it
+     * were as recent as those records. An out-of-order timestamp therefore does not exclude a recently written record.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -117,7 +120,7 @@ public final class Records {
     }
 
     /**
-     * Streams the records that a query selects, each partition in the order of its offsets. Keeps none of them.
+     * Streams the records that a query selects, in offset order within each partition. The records are not kept in memory.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -135,16 +138,16 @@ public final class Records {
     }
 
     /**
-     * Streams records as they arrive, including from partitions that are added meanwhile. Starts at the end, unless the query has a start.
-     * Returns when {@code stop} is true, at the query's limit or end offsets, or when the {@code Quorate} is closed. With
-     * {@link RecordQuery#allowPartial()}, an offline partition is reported as a gap until it is online again, and reading then resumes at
-     * the previous position.
+     * Streams records as they arrive. Partitions that are added during the read are noticed within 5 s and are also read. Reading starts at
+     * the end of each partition, unless the query sets a start position. This method returns when {@code stop} returns {@code true}, when
+     * the query's limit or end offsets are reached, or when the {@code Quorate} is closed. With {@link RecordQuery#allowPartial()}, an
+     * offline partition is reported as a gap until it is online again, and reading then resumes at the previous position.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
      * @param query selects the records
      * @param action runs on the calling thread; an exception from it ends the read and is propagated
-     * @param stop the stop condition; checked before each poll, so several times a second while the cluster responds
+     * @param stop the stop condition. It is checked before each poll, which is several times a second while the cluster responds
      * @return the result, without the records
      * @throws OperationFailedException if records were missed, or a partition stays offline
      * @throws IllegalArgumentException if the query has an end time but no end offsets
@@ -209,9 +212,10 @@ public final class Records {
     }
 
     /**
-     * Copies the records that a query selects, with the bytes of their keys, values and headers. They get new timestamps, so that retention
-     * does not delete them at once, and are partitioned by key. The source's end offsets are captured first, so the target may be the
-     * source. Stops at the first record that cannot be written. The source is not changed: a second call copies the records again.
+     * Copies the records that a query selects. Keys, values and headers are copied byte for byte. The new records get new timestamps, so
+     * that retention does not delete them at once, and are partitioned by key. The source's end offsets are captured first, so the target
+     * may be the source. The copy stops at the first record that cannot be written. If the copy is interrupted, the exception's message has
+     * the offsets at which to continue. The source is not changed: a second call copies the records again.
      *
      * <p>The copy uses gzip, unless the cluster is Azure Event Hubs or the client settings have a {@code compression.type}. For a faster
      * copy, set that config to zstd or lz4. Unless the client settings have a {@code batch.size}, batches are as large as the target topic
@@ -227,8 +231,10 @@ public final class Records {
      * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It can also happen if there are too many
      * keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. Once that memory is full, the copy can
      * determine the newest record of an untracked key only if all records of the key are in the source partition that the default
-     * partitioner would choose. Without {@code DESCRIBE_CONFIGS} on the target, the target is treated as not compacted. The copy can then
-     * be a success, and {@link CopyResult#describe()} has a note.
+     * partitioner would choose.
+     *
+     * <p>Without {@code DESCRIBE_CONFIGS} on the target, the target is treated as not compacted. The copy can then be a success, and
+     * {@link CopyResult#describe()} notes that the target may be compacted.
      *
      * @param query selects the records
      * @param topic the target, which must exist and not be internal
@@ -244,10 +250,11 @@ public final class Records {
     }
 
     /**
-     * Copies as {@link #copy(RecordQuery, String)} does, but your function builds each new record: to keep its timestamp or partition,
-     * change its headers, or choose its topic. A target is checked when its first record arrives. For a compacted target, the newest record
-     * of each key is determined from the mapped keys and the source timestamps. When you copy part of a topic, the function is also called
-     * for records that are only compared and not copied. The function and the query's filters should therefore have no side effects.
+     * Copies as {@link #copy(RecordQuery, String)} does, but your function builds each new record. The function can keep the record's
+     * timestamp or partition, change its headers, or choose its topic. Each target topic must exist and must not be internal. This is
+     * checked when the function first returns a record for that topic. For a compacted target, the newest record of each key is determined
+     * from the mapped keys and the source timestamps. When you copy part of a topic, the function is also called for records that are only
+     * compared and not copied. The function and the query's filters should therefore have no side effects.
      *
      * @param query selects the records
      * @param mapping receives each raw record; an exception from it ends the copy, and is reported as a gap in the result

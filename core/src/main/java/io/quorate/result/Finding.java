@@ -5,17 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Something that a check or a plan found. The findings of all features implement it, so one piece of code can log, count or display
- * them. Each type has further details, and its own severity, from which {@link #level()} is derived.
+ * Something that a check or a plan found. The findings of all features implement this interface, so one piece of code can log, count or
+ * display them. Each type has further details, and its own severity, from which {@link #level()} is derived.
  */
 public interface Finding {
     /** How serious a finding is. */
     enum Level {
-        /** Needs no action. */
+        /** The finding needs no action. */
         INFO,
-        /** Deserves attention, but does not fail the check or block the operation. */
+        /** The finding deserves attention, but does not fail the check or block the operation. */
         WARNING,
-        /** Fails the check, or blocks the operation. */
+        /** The finding fails the check, or blocks the operation. */
         ERROR
     }
 

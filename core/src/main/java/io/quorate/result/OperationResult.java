@@ -44,8 +44,8 @@ public interface OperationResult {
     }
 
     /**
-     * Throws unless {@link #isSuccess()}, for every kind of result. The {@linkplain io.quorate.error.KafkaOperationException cause} of the
-     * exception identifies the failure.
+     * Throws an exception if {@link #isSuccess()} is {@code false}. This applies to every kind of result. The
+     * {@linkplain io.quorate.error.KafkaOperationException cause} of the exception identifies the failure.
      *
      * @throws RuntimeException the exception from {@link #throwIfFailed()}, or {@link OperationFailedException} if that method does not
      *     throw
@@ -60,7 +60,7 @@ public interface OperationResult {
      * Combines results.
      *
      * @param results results of operations or of their steps
-     * @return a result that is a success if each of them is
+     * @return a result that is a success if all the given results are successes
      */
     static OperationResult allOf(List<? extends OperationResult> results) {
         List<String> texts = results.stream().map(OperationResult::describe).toList();

@@ -2,7 +2,7 @@
 package io.quorate.topic;
 
 /**
- * Your permission to make changes with one kind of {@link Risk} to one topic. It has no effect if no planned change has that risk.
+ * Your acceptance of one kind of {@link Risk} for the changes to one topic. It has no effect if no planned change has that risk.
  *
  * @param topic the topic name
  * @param risk the accepted risk

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
-/** One planned change of one topic. It is refused if the topic has changed since it was planned. */
+/** One planned change to one topic. The step is refused if the topic has changed since planning. */
 public sealed interface TopicStep {
     /** {@return the topic} */
     String topic();
@@ -21,8 +21,8 @@ public sealed interface TopicStep {
     String describe();
 
     /**
-     * Creates a topic. If the topic has three or more replicas and declares no {@code min.insync.replicas}, that config is set to 2 when
-     * the cluster's default is lower.
+     * Creates a topic. A topic that has three or more replicas and declares no {@code min.insync.replicas} gets the value 2 for that config
+     * if the cluster's default is below 2.
      *
      * @param topic the topic name
      * @param partitions the partition count
@@ -31,7 +31,10 @@ public sealed interface TopicStep {
      */
     record Create(String topic, int partitions, int replicationFactor, Map<String, String> configs)
             implements TopicStep {
-        /** The replication factor is chosen at creation: three, fewer on a smaller cluster, or the cluster's default if that is higher. */
+        /**
+         * Quorate chooses the replication factor when it creates the topic. It normally chooses three, or the number of brokers if there
+         * are fewer than three. If the cluster's default replication factor is higher than that choice, the default is used.
+         */
         public static final int CHOSEN = 0;
 
         /** The cluster's default replication factor is used. */
@@ -78,7 +81,7 @@ public sealed interface TopicStep {
      *
      * @param topic the topic name
      * @param id the topic id at planning time
-     * @param from the number of partitions by replication factor, at planning time
+     * @param from for each replication factor, the number of partitions that had it at planning time
      * @param to the new replication factor of all partitions
      */
     record ChangeReplicationFactor(String topic, Uuid id, SortedMap<Integer, Integer> from, int to)
@@ -102,9 +105,9 @@ public sealed interface TopicStep {
      * @param id the topic id at planning time
      * @param set the configs to set
      * @param removed the keys that revert to the broker default
-     * @param before the effective values, at planning time, of the changed keys and of the other configs that the risk depends on. If the
-     *     topic inherits a config or the step removes it, the map also contains the broker defaults for that config, if they are known. The
-     *     key of such an entry is, for example, {@code default of retention.ms}
+     * @param before the effective values, at planning time, of the changed keys and of the other configs that determine the risk of the
+     *     change. If the topic inherits a config or the step removes it, the map also contains the broker defaults for that config, if they
+     *     are known. A broker default is stored under a key such as {@code default of retention.ms}
      */
     record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
             implements TopicStep {

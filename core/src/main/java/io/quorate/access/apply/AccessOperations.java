@@ -46,13 +46,15 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  *
  * <p>Reading needs {@code DESCRIBE} on the cluster, and changes need {@code ALTER}. A risky change needs your consent, which you pass as an
  * {@link AccessConsent} or a {@link Risk}. Without {@code DESCRIBE_CONFIGS} on the cluster, Quorate cannot read the broker configs that
- * rule out some risks, so more changes need consent. Passwords need Kafka 2.7, or 3.5 in KRaft mode. Every method that calls the cluster
- * throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. Methods that plan or apply ACLs throw
- * {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
+ * rule out some risks, so more changes need consent. Password operations need Kafka 2.7 or later, or 3.5 or later in KRaft mode.
  *
- * <p>If an existing DENY entirely overrides a new ALLOW, the ALLOW is still created, but the result is a failure. A password that ends with
- * a line break is refused. Any other password is stored, even if no listener has its mechanism enabled. Passwords appear in no result or
- * log.
+ * <p>Every method that calls the cluster throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted.
+ * Methods that plan or apply ACLs throw {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
+ *
+ * <p>If an existing DENY entirely overrides a new ALLOW, the ALLOW is still created, but the result is a failure.
+ *
+ * <p>A password that ends with a line break is refused. Any other password is stored, even if no listener has its mechanism enabled.
+ * Passwords never appear in results or logs.
  */
 public final class AccessOperations {
     private final AdminCalls calls;
@@ -68,12 +70,12 @@ public final class AccessOperations {
     }
 
     /**
-     * Creates an instance; {@code Quorate.access()} returns one with the settings of its {@code Quorate}.
+     * Creates an instance. If you have a {@code Quorate}, call {@code Quorate.access()} to get an instance with the same settings.
      *
      * @param admin a client of the cluster; the caller closes it
      * @param callTimeout the timeout of each call; must be positive
      * @param time the clock
-     * @return the operations, for an unknown caller
+     * @return an instance whose {@linkplain #as caller} has not been named
      */
     public static AccessOperations using(Admin admin, Duration callTimeout, Time time) {
         return new AccessOperations(
@@ -87,7 +89,7 @@ public final class AccessOperations {
      * Names the caller, so that no change locks it out. Kafka does not tell a client its own principal.
      *
      * @param who the principal that the client logs in as
-     * @return the operations for that caller
+     * @return a copy that protects that caller
      */
     public AccessOperations as(Caller who) {
         return new AccessOperations(calls, time, who, brokerUsers);
@@ -98,7 +100,7 @@ public final class AccessOperations {
      * users are not named, replacing or deleting any password of that mechanism needs consent to {@link Risk#AVAILABILITY}.
      *
      * @param users their names, without {@code User:}
-     * @return the operations that protect these users
+     * @return a copy that protects these users
      */
     public AccessOperations brokersLogInAs(String... users) {
         return new AccessOperations(calls, time, caller, Set.copyOf(Arrays.asList(users)));
@@ -122,8 +124,9 @@ public final class AccessOperations {
     }
 
     /**
-     * Plans to add ACLs. Changes nothing. A DENY needs consent to {@link Risk#AVAILABILITY} for its principal, and so does the first ACL
-     * of a resource that may be open to everybody.
+     * Plans to add ACLs. Changes nothing. Adding a DENY needs consent to {@link Risk#AVAILABILITY} for the ACL's principal. A resource
+     * without ACLs may be open to everybody ({@code allow.everyone.if.no.acl.found}). Adding the first ACL to such a resource needs the
+     * same consent, because it may lock out all other principals.
      *
      * @param acls the ACLs, for example those of an {@link io.quorate.access.AccessGrant}
      * @param consents the risks that you accept
@@ -186,7 +189,8 @@ public final class AccessOperations {
     }
 
     /**
-     * Applies the steps of a plan as {@link AccessReconciler#applyPlan} does, even if other steps were left out.
+     * Applies the steps of a plan as {@link AccessReconciler#applyPlan} does. The steps are applied even if the plan left out some of the
+     * requested changes.
      *
      * @param plan the plan from {@link #planAdd} or {@code planRemove}
      * @return a success if nothing was left out, and every step was done and read back
@@ -218,8 +222,8 @@ public final class AccessOperations {
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism; each has its own password
      * @param password the password; must not be empty
-     * @param accepted {@link Risk#AVAILABILITY} to consent
-     * @return a success if the controller has stored it and a broker lists the credential; other brokers may lag briefly
+     * @param accepted the risks that you accept; pass {@link Risk#AVAILABILITY} to give your consent
+     * @return a success if the controller has stored the password and a broker lists the credential; other brokers may lag briefly
      * @throws IllegalArgumentException if the name, the mechanism or the password is invalid
      */
     public OperationResult setPassword(String user, ScramMechanism mechanism, String password, Risk... accepted) {
@@ -227,12 +231,12 @@ public final class AccessOperations {
     }
 
     /**
-     * Like {@link #setPassword(String, ScramMechanism, String, Risk...)}, with a number of iterations.
+     * Sets a password as {@link #setPassword(String, ScramMechanism, String, Risk...)} does, but with the given iteration count.
      *
      * @param user the name, without {@code User:}
-     * @param credential the mechanism, and from 4,096 to 16,384 iterations
+     * @param credential the mechanism and the iteration count. The count must be from 4,096 to 16,384
      * @param password the password; must not be empty
-     * @param accepted {@link Risk#AVAILABILITY} to consent
+     * @param accepted the risks that you accept; pass {@link Risk#AVAILABILITY} to give your consent
      * @return the result
      * @throws IllegalArgumentException if the name, the credential or the password is invalid
      */
@@ -247,8 +251,8 @@ public final class AccessOperations {
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism
-     * @param accepted {@link Risk#AVAILABILITY} to consent; needed if brokers may log in with this credential and their users were not
-     *     named with {@link #brokersLogInAs}
+     * @param accepted the risks that you accept. {@link Risk#AVAILABILITY} is needed if brokers may log in with this credential and their
+     *     users were not named with {@link #brokersLogInAs}
      * @return a success if the credential existed and is no longer listed
      * @throws IllegalArgumentException if the name is blank or the mechanism unknown
      */

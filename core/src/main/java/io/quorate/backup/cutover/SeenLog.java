@@ -5,7 +5,7 @@ import io.quorate.cluster.Observed;
 import java.util.Optional;
 
 /**
- * The log of a partition, read twice to see whether it still grows.
+ * The log of a partition, read twice to see whether it is still growing.
  *
  * @param start the log start offset
  * @param firstEnd the log end offset in the first sample

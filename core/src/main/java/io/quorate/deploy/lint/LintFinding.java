@@ -25,7 +25,7 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
      * A line of a file.
      *
      * @param file the file's name
-     * @param line the line, from 1
+     * @param line the line number, starting at 1
      */
     public record Place(String file, int line) {
         @Override

@@ -92,7 +92,7 @@ public final class HealthSnapshot {
     }
 
     /**
-     * Returns the read times of the sections that are not refreshed on every poll: configs, features and log dirs.
+     * Returns when configs, features and log dirs were last read. These sections are not refreshed on every poll.
      *
      * @return the times by section; an absent section was read in this poll, or could not be read
      */
@@ -191,7 +191,7 @@ public final class HealthSnapshot {
         /**
          * Sets the duration of the poll. The default is zero.
          *
-         * @param duration not negative
+         * @param duration the duration; must not be negative
          * @return this builder
          */
         public Builder collectedIn(Duration duration) {
@@ -211,7 +211,7 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets the read times of sections that were read before this poll. If not set, there are none.
+         * For sections that are reused from an earlier poll, sets the times at which they were read. By default, no section is reused.
          *
          * @param times the read times by section
          * @return this builder
@@ -262,7 +262,7 @@ public final class HealthSnapshot {
         }
 
         /**
-         * Sets the last run of the probe. If not set, there was none.
+         * Sets the result of the latest broker probe. By default, the snapshot has no probe report.
          *
          * @param report its report
          * @return this builder

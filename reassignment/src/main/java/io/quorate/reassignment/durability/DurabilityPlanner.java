@@ -34,16 +34,17 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ol>
  *   <li>The run waits until the brokers that receive replicas are online.
- *   <li>Controllers join the quorum, one after the other, up to the number wanted. A controller with a new disk replaces its old voter
- *       entry, and {@linkplain DurabilityPolicy.Builder#retire retired nodes} are unregistered.
- *   <li>The partitions of all topics, internal ones too, get the replicas they lack. Existing replicas are kept.
+ *   <li>Controllers join the quorum, one after the other, until it has as many voters as the policy requires. A controller with a new disk
+ *       replaces its old voter entry, and {@linkplain DurabilityPolicy.Builder#retire retired nodes} are unregistered.
+ *   <li>The partitions of all topics, including internal topics, get the replicas they lack. Existing replicas are kept.
  *   <li>The run waits until every replica is in the ISR.
  *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default. Raising it earlier would stop every
- *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the default is not raised if new topics would
- *       get fewer replicas than the new value. Such topics would reject {@code acks=all} writes.
+ *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the cluster's default is left unchanged if
+ *       the new {@code min.insync.replicas} would exceed the replication factor of new topics. Such topics would reject {@code acks=all}
+ *       writes.
  *   <li>If the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, any {@code min.insync.replicas} above the policy's value is
  *       lowered. Only then are replicas removed, because the reverse order would block producers.
- *   <li>Preferred leaders are spread and elected.
+ *   <li>Preferred leaders are spread over the brokers and then elected.
  * </ol>
  *
  * <p>If the policy is not exact, nothing is removed. {@link ReassignmentPlanner} chooses the replicas to add or remove, and the leaders.
@@ -89,7 +90,7 @@ public final class DurabilityPlanner {
      * This method only adds a note about such a broker, because {@code state} does not show whether existing records would be deleted. The
      * executor checks for that loss before it starts the plan.
      *
-     * @param state the observed cluster state, with all sections
+     * @param state the observed cluster state, which must include all sections
      * @return the plan, which has problems if it cannot be run
      */
     public DurabilityPlan plan(ClusterState state) {
@@ -100,7 +101,7 @@ public final class DurabilityPlanner {
      * Plans the steps, and reports a problem if the retention or cleanup policy of a receiving broker would delete existing records.
      * Changes nothing.
      *
-     * @param state the observed cluster state, with all sections
+     * @param state the observed cluster state, which must include all sections
      * @param oldestRecords returns the timestamp of the first record of each partition, if known. The function is called only if a
      *     receiving broker has a stricter retention or cleanup policy than the leader
      * @return the plan, which has problems if it cannot be run

@@ -9,8 +9,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * One entry of a journal. All but {@link Ended}, {@link ThrottleRestored} and {@link CordonRestored} are written before the action that
- * they describe.
+ * One entry of a journal. All records except {@link Ended}, {@link ThrottleRestored} and {@link CordonRestored} are written before the
+ * action that they describe.
  *
  * <p>The JSON form is stable: fields may be added, and readers skip fields that they do not know.
  */
@@ -22,21 +22,21 @@ public sealed interface JournalRecord {
      * The first record of a plan. This record is written again if the plan is restarted after its run has ended, or after the plan was only
      * partly written. Readers then ignore the earlier records, except for records of throttles and cordons that must still be restored.
      *
-     * @param planId the plan
-     * @param clusterId the cluster that it is for
+     * @param planId the id of the plan
+     * @param clusterId the id of the cluster that the plan is for
      * @param begunAt the start time
      * @param partitions the number of partitions in the plan's initial {@link PlannedMoves} records, excluding moves that are added later
      */
     record PlanBegun(String planId, String clusterId, Instant begunAt, int partitions) implements JournalRecord {}
 
     /**
-     * A part of the plan: partitions of one topic with their original replicas, in order, and their target replicas. Once the plan is
-     * completely written, further records amend it with the moves that the run has redirected to other brokers, taken over from an earlier
-     * run, or added.
+     * A part of the plan. It lists partitions of one topic, each with its original replica list and its target replica list. Records of
+     * this type that follow the complete initial plan are amendments. The run writes one when it redirects moves to other brokers, takes
+     * over moves from an earlier run, or adds moves.
      *
      * @param topic the topic's name
      * @param topicId its id
-     * @param moves at least one, at most {@link #MOST_MOVES}
+     * @param moves the moves; there must be at least one and at most {@link #MOST_MOVES}
      */
     record PlannedMoves(String topic, Uuid topicId, List<PartitionMove> moves) implements JournalRecord {
         /** Copies the moves and checks them. */
@@ -54,14 +54,14 @@ public sealed interface JournalRecord {
      * A request for these partitions is about to be sent to the controller.
      *
      * @param action the type of request
-     * @param moves the replicas before and after, as known to the run; at least one, at most {@link #MOST_MOVES}
+     * @param moves the replicas before and after, as known to the run; there must be at least one move and at most {@link #MOST_MOVES}
      */
     record Intent(Action action, List<PartitionMove> moves) implements JournalRecord {
         /** The type of request. */
         public enum Action {
-            /** To reassign the partitions. */
+            /** A request to reassign the partitions. */
             REASSIGN,
-            /** To cancel their reassignments. */
+            /** A request to cancel the reassignments of the partitions. */
             CANCEL
         }
 
@@ -72,17 +72,17 @@ public sealed interface JournalRecord {
     }
 
     /**
-     * The value of a throttle config before the run changes it. If another client changes the config, a later record replaces this one as
-     * the value to restore.
+     * The value of a throttle config before the run changes it. If another client changes the config, the run writes another record of this
+     * type. The value in the latest record is the one that is restored.
      *
      * @param resource the topic or the broker
-     * @param key the config's key
+     * @param key the config key
      * @param before the value set on the resource itself; empty if there was none, even if a default applied
      */
     record ThrottlePreImage(ConfigResource resource, String key, Optional<String> before) implements JournalRecord {}
 
     /**
-     * A rate is going to be set on brokers.
+     * A throttle rate is about to be set on brokers.
      *
      * @param bytesPerSecond the rate
      */
@@ -93,16 +93,16 @@ public sealed interface JournalRecord {
      * the run rather than by other clients.
      *
      * @param resource the topic
-     * @param key the config's key
-     * @param replicas as Kafka writes them: {@code partition:broker}, separated by commas
+     * @param key the config key
+     * @param replicas the added replicas, in Kafka's format: {@code partition:broker}, separated by commas
      */
     record ThrottleListed(ConfigResource resource, String key, String replicas) implements JournalRecord {}
 
     /**
-     * A list of throttled replicas is going to be {@code *}, because the replicas would not fit into a config value.
+     * A throttled replica list is about to be set to {@code *}, because the replicas would not fit into a config value.
      *
      * @param resource the topic
-     * @param key the config's key
+     * @param key the config key
      */
     record ThrottleWidened(ConfigResource resource, String key) implements JournalRecord {}
 
@@ -110,7 +110,7 @@ public sealed interface JournalRecord {
      * A throttle config has been restored, or the run no longer has to restore it, for example because the broker was unregistered.
      *
      * @param resource the topic or the broker
-     * @param key the config's key
+     * @param key the config key
      */
     record ThrottleRestored(ConfigResource resource, String key) implements JournalRecord {}
 

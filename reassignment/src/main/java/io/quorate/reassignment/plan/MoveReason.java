@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-/** The reason for a move. If several apply, the first is reported. */
+/** The reason for a move. If several reasons apply, the one that is declared first is reported. */
 public enum MoveReason {
     /** The request lists the target replicas explicitly. */
     EXPLICIT,
-    /** A replica is on a broker that is decommissioned, is replaced or is offline. */
+    /** A replica is on a broker that is being decommissioned or replaced, or that is offline. */
     BROKER_LEAVES,
     /** The partition gets more replicas. */
     REPLICATION_FACTOR_RAISED,

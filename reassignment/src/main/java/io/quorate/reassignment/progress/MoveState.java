@@ -7,7 +7,7 @@ import java.util.Locale;
 public enum MoveState {
     /** The move is waiting to start. */
     PENDING(false),
-    /** Kafka is copying. */
+    /** Kafka is copying the partition to its new replicas. */
     IN_FLIGHT(false),
     /** Another client is reassigning the partition; the move waits until that has ended. */
     WAITING_FOR_OTHERS(false),
@@ -18,9 +18,9 @@ public enum MoveState {
      * to the target. The run does not change the partition any further.
      */
     DRIFTED(true),
-    /** Its topic was deleted. */
+    /** The partition's topic was deleted. */
     SKIPPED_DELETED(true),
-    /** Its topic was deleted and recreated. */
+    /** The partition's topic was deleted and recreated. */
     SKIPPED_RECREATED(true),
     /**
      * The move needs brokers that are offline. Either they hold the only replicas, or a rollback would return replicas to them. Start those

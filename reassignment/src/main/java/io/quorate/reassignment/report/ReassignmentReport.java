@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A report for the reviewers of a plan, as text or HTML. It shows the moves, their reasons, and the load of each broker before and after.
  * The report of a run adds the copied bytes and the copy rate over time, and the remaining work.
  *
- * <p>Immutable. It reads no clock and no cluster: the same plan gives the same report.
+ * <p>Immutable. A report depends on neither the current time nor the live cluster, so the same plan always gives the same report.
  */
 public final class ReassignmentReport {
     private final PlanFigures figures;
@@ -44,7 +44,7 @@ public final class ReassignmentReport {
     /**
      * Returns the report as text for a terminal: the verdict first, then brokers, reasons and warnings.
      *
-     * @return lines of up to about 100 characters; with more than 40 brokers, only those that change most are listed
+     * @return lines of up to about 100 characters; with more than 40 brokers, only the brokers that change most are listed
      */
     public String describe() {
         String text = new PlanText(figures).write();

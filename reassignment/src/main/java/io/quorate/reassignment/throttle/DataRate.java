@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /**
  * A rate in bytes per second. A megabyte is 1,000,000 bytes, and a mebibyte is 1,048,576 bytes.
  *
- * @param bytesPerSecond at least 1
+ * @param bytesPerSecond the number of bytes per second; must be at least 1
  */
 public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     private static final Pattern TEXT =
@@ -30,9 +30,9 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     }
 
     /**
-     * Returns a rate.
+     * Returns a rate with the given value.
      *
-     * @param bytesPerSecond at least 1
+     * @param bytesPerSecond the number of bytes per second; must be at least 1
      * @return the rate
      */
     public static DataRate ofBytesPerSecond(long bytesPerSecond) {
@@ -40,9 +40,9 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     }
 
     /**
-     * Returns a rate.
+     * Returns a rate with the given value.
      *
-     * @param megabytesPerSecond millions of bytes per second, at least 1
+     * @param megabytesPerSecond the rate in millions of bytes per second; must be at least 1
      * @return the rate
      */
     public static DataRate ofMegabytesPerSecond(long megabytesPerSecond) {
@@ -50,8 +50,8 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     }
 
     /**
-     * Parses a rate such as {@code 50MB/s}, {@code 1.5 GB/s}, {@code 64 MiB/s}, {@code 800000 B/s}. Case is ignored, so {@code Mb/s} and
-     * {@code Mbps} are bytes too, never bits. A unit is needed.
+     * Parses a rate such as {@code 50MB/s}, {@code 1.5 GB/s}, {@code 64 MiB/s} or {@code 800000 B/s}. Case is ignored, so {@code Mb/s} and
+     * {@code Mbps} also mean megabytes per second, never megabits. The unit is required.
      *
      * @param text the text
      * @return the rate

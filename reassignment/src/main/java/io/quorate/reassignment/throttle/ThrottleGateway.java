@@ -14,22 +14,23 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: reads and changes the throttle configs of topics and brokers.
+ * Reads and changes the throttle configs of topics and brokers. This type is internal; it is public only because another Quorate package
+ * uses it.
  */
 public interface ThrottleGateway {
-    /** The replicas of a topic whose sending is throttled: {@code partition:broker}, separated by commas, or {@code *}. */
+    /** The topic config that lists the replicas throttled as leaders: comma-separated {@code partition:broker} pairs, or {@code *}. */
     String LEADER_REPLICAS = "leader.replication.throttled.replicas";
 
-    /** The replicas of a topic whose fetching is throttled, while they are not in sync. */
+    /** The topic config that lists the replicas throttled as followers. A follower is throttled only while it is out of sync. */
     String FOLLOWER_REPLICAS = "follower.replication.throttled.replicas";
 
-    /** The bytes per second that a broker sends for throttled replicas. */
+    /** The config that limits the bytes per second that a broker sends for throttled replicas. */
     String LEADER_RATE = "leader.replication.throttled.rate";
 
-    /** The bytes per second that a broker fetches for throttled replicas. */
+    /** The config that limits the bytes per second that a broker fetches for throttled replicas. */
     String FOLLOWER_RATE = "follower.replication.throttled.rate";
 
-    /** The bytes per second that a broker copies from one of its log dirs to another. */
+    /** The config that limits the bytes per second that a broker copies from one of its log dirs to another. */
     String LOG_DIR_RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
 
     /**
@@ -71,7 +72,7 @@ public interface ThrottleGateway {
     /**
      * Changes throttle configs.
      *
-     * @param changes by resource and key
+     * @param changes the changes, by resource and key
      * @return the resources whose change was refused or got no answer, and why; a broker that is down does not keep the others from being
      *     changed
      * @throws IllegalArgumentException if a value is longer than {@link #LONGEST_VALUE} bytes; nothing was changed
@@ -82,7 +83,7 @@ public interface ThrottleGateway {
     /**
      * Returns a gateway that reports a warning if Kafka accepts a change but the affected broker does not confirm the change in time.
      *
-     * @param warnings gets a text that names the broker and the keys, on the thread that calls {@link #alter}
+     * @param warnings receives each warning, which names the broker and the keys, on the thread that calls {@link #alter}
      * @return a gateway to the same cluster. The default implementation returns this gateway, which reports nothing
      */
     default ThrottleGateway reportingTo(Consumer<String> warnings) {

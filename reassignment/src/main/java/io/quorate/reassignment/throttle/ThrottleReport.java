@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The throttles of a cluster that are not needed any more.
+ * The throttles that are still set on a cluster but are no longer needed.
  *
  * @param left the leftover configs, topics first
  * @param gaps the parts of the cluster that could not be read; no throttles are reported for them

@@ -11,14 +11,15 @@ import java.util.Optional;
  * The hours of each day in which replicas may move. Outside these hours, no move starts, and running copies are throttled. They are not
  * paused, because Kafka cannot suspend a copy without discarding the copied data.
  *
- * <p>The window is open whenever the zone's wall clock shows a time in it. A window that spans a change of daylight saving time is
- * therefore an hour shorter or longer. Immutable.
+ * <p>The window is open whenever the local time in its time zone is between its start and its end. A window that spans a change of daylight
+ * saving time is therefore an hour shorter or longer. Immutable.
  *
  * <p>Leader elections, moves that repair a partition, and the steps of a {@link io.quorate.reassignment.durability.DurabilityPlan} also
- * wait for the window to open. The timeout for a run that makes no progress does not include this wait. Running copies are throttled
- * outside the window even if the run has no throttle of its own. A window therefore needs the same ACLs as a throttled move. The window's
- * throttle also limits an existing follower of a moving partition if the follower falls out of sync. Once the running copies have finished,
- * the throttle is removed until the window opens.
+ * wait for the window to open. The timeout for a run that makes no progress does not include this wait.
+ *
+ * <p>Running copies are throttled outside the window even if the run has no throttle of its own. A window therefore needs the same ACLs as
+ * a throttled move. If a follower that already hosts a moving partition falls out of sync, the window's throttle also applies to that
+ * follower. Once the running copies have finished, the throttle is removed until the window opens.
  *
  * <p>If the process that runs the reassignment crashes, the brokers keep the last throttle rate until the run is resumed.
  * {@link io.quorate.reassignment.Reassignments#resume()} continues the run with the same window. To continue or roll back outside the
@@ -40,9 +41,9 @@ public final class TimeWindow {
     /**
      * Returns a window that opens every day.
      *
-     * @param start when it opens, inclusive
-     * @param end when it closes, exclusive; on the next day if it is before {@code start}
-     * @param zone the zone of both times
+     * @param start the time at which the window opens, inclusive
+     * @param end the time at which the window closes, exclusive. If it is before {@code start}, the window closes on the next day
+     * @param zone the time zone of the start and end times
      * @return the window
      * @throws IllegalArgumentException if the times are equal
      */
@@ -67,17 +68,17 @@ public final class TimeWindow {
         return new TimeWindow(start, end, zone, Optional.of(rate));
     }
 
-    /** {@return when it opens, inclusive} */
+    /** {@return the time at which the window opens, inclusive} */
     public LocalTime start() {
         return start;
     }
 
-    /** {@return when it closes, exclusive} */
+    /** {@return the time at which the window closes, exclusive} */
     public LocalTime end() {
         return end;
     }
 
-    /** {@return the zone of both times} */
+    /** {@return the time zone of the start and end times} */
     public ZoneId zone() {
         return zone;
     }

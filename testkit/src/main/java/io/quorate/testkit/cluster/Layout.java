@@ -3,10 +3,10 @@ package io.quorate.testkit.cluster;
 
 /** How the roles of a cluster are spread over its nodes. */
 public enum Layout {
-    /** Every node is a broker and a controller (KRaft; 3.3.0 and later). */
+    /** Every node is a broker and a controller. Uses KRaft, and needs Kafka 3.3.0 or later. */
     COMBINED,
-    /** Every node has one role; brokers have ids from 1, controllers from 101 (KRaft; 3.3.0 and later). */
+    /** Every node has one role. Broker ids start at 1, and controller ids at 101. Uses KRaft, and needs Kafka 3.3.0 or later. */
     SEPARATE,
-    /** Every node is a broker. One ZooKeeper server, which does not count as a node, stores the metadata (2.1.0 to 3.9). */
+    /** Every node is a broker. One ZooKeeper server, which does not count as a node, stores the metadata. Needs Kafka 2.1.0 to 3.9. */
     ZOOKEEPER
 }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * A node of a {@link TestCluster}. Each call returns its current state.
+ * A node of a {@link TestCluster}. Its methods always reflect the current state of the node.
  *
  * <p>Thread-safe.
  */
@@ -28,7 +28,7 @@ public interface TestNode {
     /** {@return the release that the node runs, or will run when it is started} */
     KafkaRelease release();
 
-    /** {@return whether the node is running; a paused node counts as running} */
+    /** {@return the state of the node, running or stopped; a paused node counts as running} */
     NodeState state();
 
     /** {@return the process id, or empty if the node is not running} */
@@ -58,7 +58,7 @@ public interface TestNode {
     /**
      * Reads a numeric attribute of all MBeans that match a pattern, as {@link #metric} does for one.
      *
-     * @param pattern such as {@code kafka.network:type=RequestMetrics,name=RequestsPerSec,*}
+     * @param pattern an MBean name pattern, such as {@code kafka.network:type=RequestMetrics,name=RequestsPerSec,*}
      * @param attribute the attribute, such as {@code Count}
      * @return the values by MBean name; empty if none matches or the node does not respond
      * @throws UnsupportedOperationException if the node is not a child process of this JVM

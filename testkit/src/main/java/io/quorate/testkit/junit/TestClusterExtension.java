@@ -37,7 +37,7 @@ public final class TestClusterExtension implements BeforeAllCallback, AfterEachC
     }
 
     /**
-     * Returns an extension for a static field with {@code @RegisterExtension}.
+     * Returns an extension for a static field that is annotated with {@code @RegisterExtension}.
      *
      * @param builder describes the cluster
      * @return the extension
@@ -50,7 +50,7 @@ public final class TestClusterExtension implements BeforeAllCallback, AfterEachC
      * Returns the cluster.
      *
      * @return the running cluster
-     * @throws IllegalStateException before the first test and after the last
+     * @throws IllegalStateException if called before the first test or after the last
      */
     public TestCluster cluster() {
         TestCluster running = cluster;

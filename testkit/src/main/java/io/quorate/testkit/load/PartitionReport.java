@@ -27,7 +27,7 @@ public record PartitionReport(
         Duration longestTimeWithoutDelivery,
         Optional<String> notReadToEnd) {
     /**
-     * Creates a report of a partition.
+     * Creates a report for a partition.
      *
      * @throws NullPointerException if a component is null
      */

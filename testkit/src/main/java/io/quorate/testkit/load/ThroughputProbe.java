@@ -64,8 +64,8 @@ public final class ThroughputProbe {
     }
 
     /**
-     * Sends the records and waits until all are acknowledged. Before the measurement starts, the probe sends 10% more records to warm up
-     * the client and the brokers.
+     * Sends the records and waits until all are acknowledged. Before the measurement starts, the probe sends an additional 10% of the
+     * record count to warm up the client and the brokers.
      *
      * @return the measurement
      * @throws WorkloadException if a record is not acknowledged, which invalidates the measurement
@@ -135,11 +135,11 @@ public final class ThroughputProbe {
         }
 
         /**
-         * Sets how many records are measured.
+         * Sets how many records are measured. The default is 50,000.
          *
-         * @param count at least 1
-         * @return this builder. If not set, 50,000
-         * @throws IllegalArgumentException if the value is out of its range
+         * @param count the number of records; must be at least 1
+         * @return this builder
+         * @throws IllegalArgumentException if the value is out of range
          */
         public Builder records(int count) {
             records = positive("records", count);
@@ -147,11 +147,11 @@ public final class ThroughputProbe {
         }
 
         /**
-         * Sets the size of each record's value.
+         * Sets the size of each record's value. The default is 1,000 bytes.
          *
-         * @param bytes at least 1
-         * @return this builder. If not set, 1,000
-         * @throws IllegalArgumentException if the value is out of its range
+         * @param bytes the size in bytes; must be at least 1
+         * @return this builder
+         * @throws IllegalArgumentException if the value is out of range
          */
         public Builder recordBytes(int bytes) {
             recordBytes = positive("recordBytes", bytes);
@@ -159,11 +159,12 @@ public final class ThroughputProbe {
         }
 
         /**
-         * Sets one setting of the producer, for example {@code acks} or {@code linger.ms}.
+         * Sets one setting of the producer, for example {@code acks} or {@code linger.ms}. Configs that you do not set have Kafka's
+         * defaults.
          *
          * @param key the producer config key
          * @param value its value
-         * @return this builder. Configs that you do not set have Kafka's defaults
+         * @return this builder
          */
         public Builder producerSetting(String key, Object value) {
             config.put(key, value);

@@ -191,7 +191,7 @@ public final class Workload implements AutoCloseable {
      *
      * @param phase the name of the phase, for example {@code "kill broker 2"}
      * @throws IllegalArgumentException if there is a phase of that name already
-     * @throws IllegalStateException if the load has stopped
+     * @throws IllegalStateException if the workload has stopped
      */
     public void mark(String phase) {
         context.mark(phase);
@@ -205,11 +205,12 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Waits until every partition has acknowledged a record that was sent after this call. Call it after a fault, so that the report
-     * covers the outage and the recovery.
+     * Waits until a record sent after this call has been acknowledged for every partition. Call it after a fault, so that the report covers
+     * the outage and the recovery.
      *
      * @param timeout how long to wait
-     * @throws WorkloadException if a partition acknowledges nothing in that time, or the thread is interrupted; the workload keeps running
+     * @throws WorkloadException if no record is acknowledged for some partition in that time, or if the thread is interrupted; the workload
+     *     keeps running
      */
     public void awaitTraffic(Duration timeout) {
         long since = context.time().nanos();
@@ -300,15 +301,15 @@ public final class Workload implements AutoCloseable {
 
     /**
      * Verifies that an application copied each record of this stopped workload, intact and exactly once, to any partition of another topic.
-     * The application can be a Kafka Streams application with {@link StreamsProperties}, or any other application that uses a consumer
-     * group. It must be running or have finished, and it must copy each value unchanged. For an application that transforms values, use
-     * {@code DeliveryCheck}.
+     * The application can be a Kafka Streams application configured with {@link StreamsProperties}, or any other application that uses a
+     * consumer group. It must be running or have finished, and it must copy each value unchanged. For an application that transforms
+     * values, use {@code DeliveryCheck}.
      *
      * @param applicationId the application's group id, whose committed offsets indicate its progress
      * @param topic the output topic, which is read from the beginning with {@code read_committed}
      * @param atMost the maximum time for the application to finish copying and for this method to read the output topic
      * @return the report
-     * @throws IllegalStateException if the workload is still running, so that not all outcomes are known
+     * @throws IllegalStateException if the workload is still running, because the outcome of some records is not yet known
      * @throws WorkloadException if the topic cannot be read, or the thread is interrupted
      */
     public synchronized PassageReport judgePassage(String applicationId, String topic, Duration atMost) {

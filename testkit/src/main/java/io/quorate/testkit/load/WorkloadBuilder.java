@@ -53,10 +53,10 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Adds topics. They must exist; all of their partitions are written and read.
+     * Adds topics. They must exist; all of their partitions are written and read. {@link #start()} fails if no topic was added.
      *
      * @param names the topics' names
-     * @return this builder. If not set, {@link #start()} fails
+     * @return this builder
      */
     public WorkloadBuilder topics(String... names) {
         topics.addAll(List.of(names));
@@ -64,10 +64,10 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Adds a producer.
+     * Adds a producer. {@link #start()} fails if no producer was added.
      *
      * @param producer its name and settings
-     * @return this builder. If not set, {@link #start()} fails
+     * @return this builder
      * @throws IllegalArgumentException if a producer of that name already exists
      */
     public WorkloadBuilder producer(ProducerSpec producer) {
@@ -85,12 +85,12 @@ public final class WorkloadBuilder {
 
     /**
      * Sets the consumer group. When the workload starts, it resets the group's offsets to the end of the topics. The group must therefore
-     * have no other members.
+     * have no other members. The default is the group {@code quorate-load} with one member.
      *
      * @param id the {@code group.id}
-     * @param size how many members; at least 1
-     * @return this builder. If not set, one member in the group {@code quorate-load}
-     * @throws IllegalArgumentException if a value is out of its range
+     * @param size the number of members; must be at least 1
+     * @return this builder
+     * @throws IllegalArgumentException if a value is out of range
      */
     public WorkloadBuilder group(String id, int size) {
         if (id.isBlank() || size < 1) {
@@ -103,12 +103,13 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets one setting of the group's members, for example {@code group.protocol}. With {@code isolation.level=read_uncommitted} records of
-     * aborted transactions are expected and not reported as anomalies.
+     * Sets one setting of the group's members, for example {@code group.protocol}. Configs that you do not set have Kafka's defaults,
+     * except that {@code isolation.level} is {@code read_committed}. With {@code read_uncommitted}, records of aborted transactions are
+     * expected and not reported as anomalies.
      *
      * @param key the consumer config key
      * @param value its value
-     * @return this builder. Configs that you do not set have Kafka's defaults, except for {@code isolation.level=read_committed}
+     * @return this builder
      * @throws IllegalArgumentException if the workload must set this key itself
      */
     public WorkloadBuilder groupSetting(String key, Object value) {
@@ -122,12 +123,12 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets the rate of each producer. A producer that falls behind this rate sends faster until it has caught up. Latency is measured from
-     * the time at which a record was scheduled to be sent.
+     * Sets the rate of each producer. The default is 200 records per second. A producer that falls behind this rate sends faster until it
+     * has caught up. Latency is measured from the time at which a record was scheduled to be sent.
      *
-     * @param records records per second per producer, from 1 to 1,000,000
-     * @return this builder. If not set, 200
-     * @throws IllegalArgumentException if the value is out of its range
+     * @param records the number of records per second per producer, from 1 to 1,000,000
+     * @return this builder
+     * @throws IllegalArgumentException if the value is out of range
      * @throws IllegalStateException if a rate was set before
      */
     public WorkloadBuilder recordsPerSecond(int records) {
@@ -139,9 +140,9 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Lets each producer send as fast as it can.
+     * Lets each producer send as fast as it can, instead of at the default rate of 200 records per second.
      *
-     * @return this builder. If not set, 200 records per second per producer
+     * @return this builder
      * @throws IllegalStateException if a rate was set before
      */
     public WorkloadBuilder flatOut() {
@@ -158,11 +159,11 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets the size of each record's value.
+     * Sets the size of each record's value. The default is 100 bytes.
      *
-     * @param bytes from 36 bytes to 16 MiB. Each value starts with a 36-byte header that the workload needs
-     * @return this builder. If not set, 100
-     * @throws IllegalArgumentException if the value is out of its range
+     * @param bytes the size, from 36 bytes to 16 MiB. Each value starts with a 36-byte header that the workload needs
+     * @return this builder
+     * @throws IllegalArgumentException if the value is out of range
      */
     public WorkloadBuilder recordBytes(int bytes) {
         if (bytes < RecordCodec.HEADER_BYTES || bytes > 16 << 20) {
@@ -174,12 +175,13 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Limits the total number of records, and thus memory use. The workload needs about 17 bytes per record, and temporarily twice as much
-     * while it enlarges its buffers. A workload that reaches the limit stops sending, and its report is incomplete.
+     * Limits the total number of records, and thus memory use. The default is 4,000,000. The workload needs about 17 bytes per record, and
+     * temporarily twice as much while it enlarges its buffers. A workload that reaches the limit stops sending, and its report is
+     * incomplete.
      *
-     * @param records the maximum number of records; at least 1
-     * @return this builder. If not set, 4,000,000
-     * @throws IllegalArgumentException if the value is out of its range
+     * @param records the maximum number of records; must be at least 1
+     * @return this builder
+     * @throws IllegalArgumentException if the value is out of range
      */
     public WorkloadBuilder maxRecords(long records) {
         if (records < 1 || records > Integer.MAX_VALUE / 2) {
@@ -191,10 +193,10 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets how long the start may take.
+     * Sets how long {@link #start()} may take. The default is one minute.
      *
      * @param timeout the maximum time to wait
-     * @return this builder. If not set, one minute
+     * @return this builder
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public WorkloadBuilder startTimeout(Duration timeout) {

@@ -33,16 +33,16 @@ public final class Security {
     /**
      * Encrypts with TLS. Clients trust the cluster's certificate authority, and are not authenticated.
      *
-     * @return protocol {@code SSL}
+     * @return settings for the protocol {@code SSL}
      */
     public static Security tls() {
         return new Security(Authentication.NONE, true, false);
     }
 
     /**
-     * Encrypts with TLS, and authenticates clients by a certificate from the cluster's certificate authority.
+     * Encrypts with TLS, and authenticates clients with a certificate from the cluster's certificate authority.
      *
-     * @return protocol {@code SSL} with {@code ssl.client.auth=required}
+     * @return settings for the protocol {@code SSL} with {@code ssl.client.auth=required}
      */
     public static Security mutualTls() {
         return new Security(Authentication.CERTIFICATE, true, false);
@@ -51,7 +51,7 @@ public final class Security {
     /**
      * Authenticates with SASL/SCRAM, using credentials stored in the cluster metadata. Needs Kafka 3.5.0 or later (KIP-900).
      *
-     * @return protocol {@code SASL_PLAINTEXT}, mechanism {@code SCRAM-SHA-256}
+     * @return settings for the protocol {@code SASL_PLAINTEXT} and the mechanism {@code SCRAM-SHA-256}
      */
     public static Security saslScram() {
         return new Security(Authentication.SCRAM, false, false);
@@ -60,17 +60,13 @@ public final class Security {
     /**
      * Authenticates with SASL/PLAIN, using credentials stored in a file on the brokers.
      *
-     * @return protocol {@code SASL_PLAINTEXT}, mechanism {@code PLAIN}
+     * @return settings for the protocol {@code SASL_PLAINTEXT} and the mechanism {@code PLAIN}
      */
     public static Security saslPlain() {
         return new Security(Authentication.PLAIN, false, false);
     }
 
-    /**
-     * Returns a copy with TLS encryption enabled.
-     *
-     * @return protocol {@code SSL} or {@code SASL_SSL}
-     */
+    /** {@return a copy with TLS encryption enabled} Its protocol is {@code SSL} or {@code SASL_SSL}. */
     public Security overTls() {
         return new Security(authentication, true, authorizer);
     }
@@ -80,7 +76,7 @@ public final class Security {
      * The cluster's own clients connect as the super user.
      *
      * @return a copy that sets {@code authorizer.class.name}
-     * @throws IllegalStateException if clients are not authenticated, so that ACLs could not tell them apart
+     * @throws IllegalStateException if clients are not authenticated, because ACLs could not then tell them apart
      */
     public Security withAuthorizer() {
         if (!authenticatesClients()) {

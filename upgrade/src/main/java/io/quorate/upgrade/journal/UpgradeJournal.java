@@ -7,7 +7,7 @@ import java.util.List;
  * Stores the state that an upgrade needs to resume after a crash. The journal must not be stored in the cluster being upgraded. One
  * {@linkplain io.quorate.upgrade.execute.RollingUpgradeCoordinator coordinator} at a time owns the journal of a cluster.
  *
- * <p>{@link FileUpgradeJournal} is a built-in implementation. Custom ones must honor each method's contract and be thread-safe.
+ * <p>{@link FileUpgradeJournal} is a built-in implementation. Custom implementations must honor each method's contract and be thread-safe.
  */
 public interface UpgradeJournal {
     /**

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  * The call fails if a substituted value is not a single word that is safe to pass to a shell.
  *
  * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}. If the host
- * has already seen a higher token, the command must exit with 75. Its last output line must then contain the run id and token of the newer
- * caller, as {@code runId/token}. Any other exit code is a failure.
+ * has already seen a higher token, the command must exit with 75. Its last output line must then contain the higher token and the id of the
+ * run that used it, as {@code runId/token}. Any other exit code is a failure.
  *
  * <p>A host may become unreachable between the stop and the start of its node. Quorate assumes that this has happened if a command exits
  * with 255, as {@code ssh} does, or if a command fails while the node's status is unknown. Quorate then waits until the status is known,
@@ -40,10 +40,11 @@ import java.util.stream.Stream;
  * <p>Each command must do the following:
  * <ul>
  * <li>status: print the status of the node as {@code key=value} lines. The keys are listed below.
- * <li>stop: ask the process {@code {startId}} to shut down. The command need not wait: the status is polled until the process is gone. With
- *     systemd, set {@code TimeoutStopSec=infinity}; otherwise systemd kills a broker whose controlled shutdown is slow.
+ *   <li>stop: ask the process identified by {@code {startId}} to shut down. The command need not wait: the status is polled until the
+ *       process is gone. With systemd, set {@code TimeoutStopSec=infinity}; otherwise systemd kills a broker whose controlled shutdown is
+ *       slow.
  * <li>kill: terminate the process immediately. Without this command, {@link StopMode#KILL} is refused.
- *   <li>install: make the next start run {@code {version}}, for example by swapping a symlink.
+ *   <li>install: make the node run {@code {version}} when it next starts, for example by swapping a symlink.
  * <li>configure: read lines {@code set key=value} and {@code unset key} (UTF-8, not escaped) from standard input, and change
  *     {@code server.properties} atomically.
  * <li>start: start the node; never restart a running one.
@@ -68,8 +69,8 @@ import java.util.stream.Stream;
  * <p>If the output is invalid or contains the id of another node, the node's state is unknown. Quorate does nothing to a node whose state
  * is unknown. The status command may also print these optional lines:
  * <ul>
- * <li>{@code clusterId=}: the cluster id in {@code meta.properties}, for the checks before a run.
- * <li>{@code releases=}: the comma-separated versions that can be installed, for the checks before a run.
+ *   <li>{@code clusterId=}: the cluster id in {@code meta.properties}. The checks before a run use this value.
+ *   <li>{@code releases=}: the comma-separated versions that can be installed. The checks before a run use this value.
  * <li>{@code obstacle.VERSION=}: the reason why that version cannot be installed.
  * <li>{@code storage=empty}: the controller has no metadata log. The rollback of a KRaft migration does not start such a controller.
  * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. See {@link #hostLimits}.
@@ -112,7 +113,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
      * Returns a lifecycle that calls {@code quorate-node} on each host through {@code ssh}, with the ssh configuration of the user
      * who runs this process. Runs no command yet.
      *
-     * @param hosts the host of each node id: a name, an address, an alias of the ssh configuration, or {@code user@host}
+     * @param hosts the host of each node id: a name, an address, an alias from the ssh configuration, or {@code user@host}
      * @return the lifecycle
      * @throws IllegalArgumentException if a host is invalid
      */
@@ -121,7 +122,8 @@ public final class CommandLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Returns a builder for {@link #overSsh} with another user, port, script path, ssh options or {@code sudo}.
+     * Returns a builder for a lifecycle like that of {@link #overSsh}. The builder lets you set the user, port, script path and ssh
+     * options, and whether to use {@code sudo}.
      *
      * @param hosts the host of each node id
      * @return the builder

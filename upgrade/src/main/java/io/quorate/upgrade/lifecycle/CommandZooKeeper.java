@@ -34,11 +34,11 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
     /**
      * Returns an instance that runs the given ZooKeeper shell command.
      *
-     * @param shell the program and its arguments. For a single znode, Quorate appends {@code get}, {@code set} or {@code delete} and a
-     *     path. For partition states, Quorate appends nothing and writes the commands to the program's standard input. {@code docker exec}
-     *     and {@code kubectl exec} therefore need {@code -i}
+     * @param shell the program and its arguments. To access a single znode, Quorate appends {@code get}, {@code set} or {@code delete} and
+     *     a path. To read or write the state znodes of partitions, Quorate appends nothing and writes the commands to the program's
+     *     standard input. {@code docker exec} and {@code kubectl exec} therefore need {@code -i}
      * @return the instance; each command times out after one minute
-     * @throws IllegalArgumentException if there is no program, or if an argument or a port is empty. An empty value would make the shell
+     * @throws IllegalArgumentException if no program is given, or if an argument or a port is empty. An empty value would make the shell
      *     connect to localhost:2181
      */
     public static CommandZooKeeper of(String... shell) {

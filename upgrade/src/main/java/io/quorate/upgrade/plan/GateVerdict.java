@@ -16,19 +16,14 @@ public record GateVerdict(List<GateReason> reasons) {
         reasons = List.copyOf(reasons);
     }
 
-    /**
-     * Returns whether the nodes can be stopped safely.
-     *
-     * @return {@code true} only if all relevant state was observed and nothing blocks the stop
-     */
+    /** {@return whether the nodes can be stopped safely} This requires that all relevant state was observed and nothing blocks the stop. */
     public boolean isSafe() {
         return reasons.isEmpty();
     }
 
     /**
-     * Returns the verdict as human-readable text.
-     *
-     * @return one line, or a line for each reason; if there are many, similar reasons are grouped
+     * {@return the verdict as human-readable text} The text is a single line, or has a line for each reason. If there are many reasons,
+     * similar ones are grouped.
      */
     public String describe() {
         if (isSafe()) {

@@ -7,7 +7,7 @@ import java.util.Objects;
  * The maximum number of nodes that may be down at the same time. Nodes that restart together form a wave. A wave has fewer nodes than the
  * maximum if {@link RestartGate} finds that stopping more nodes is unsafe.
  *
- * @param maxNodes the maximum number of nodes per wave; at least 1
+ * @param maxNodes the maximum number of nodes per wave; must be at least 1
  * @param spread which nodes may share a wave
  */
 public record Parallelism(int maxNodes, Spread spread) {
@@ -23,7 +23,7 @@ public record Parallelism(int maxNodes, Spread spread) {
     }
 
     /**
-     * Checks the cap.
+     * Validates the maximum.
      *
      * @throws IllegalArgumentException if {@code maxNodes} is less than 1
      */
@@ -34,30 +34,26 @@ public record Parallelism(int maxNodes, Spread spread) {
         }
     }
 
-    /**
-     * Restarts one node at a time, which is the default.
-     *
-     * @return a cap of 1
-     */
+    /** {@return a setting that restarts one node at a time} This is the default. */
     public static Parallelism oneAtATime() {
         return new Parallelism(1, Spread.WITHIN_ONE_RACK);
     }
 
     /**
-     * Restarts several nodes of the same rack at a time.
+     * Returns a setting that restarts several nodes of the same rack at a time.
      *
-     * @param maxNodes the maximum number of nodes per wave; at least 1
-     * @return the cap
+     * @param maxNodes the maximum number of nodes per wave; must be at least 1
+     * @return the setting
      */
     public static Parallelism withinOneRack(int maxNodes) {
         return new Parallelism(maxNodes, Spread.WITHIN_ONE_RACK);
     }
 
     /**
-     * Restarts several nodes at a time, regardless of rack.
+     * Returns a setting that restarts several nodes at a time, regardless of rack.
      *
-     * @param maxNodes the maximum number of nodes per wave; at least 1
-     * @return the cap
+     * @param maxNodes the maximum number of nodes per wave; must be at least 1
+     * @return the setting
      */
     public static Parallelism acrossRacks(int maxNodes) {
         return new Parallelism(maxNodes, Spread.ACROSS_RACKS);

@@ -18,18 +18,18 @@ import java.util.TreeSet;
  * before Kafka 4.0 do not report fenced brokers. If a set of running nodes is safe to stop, so is every subset. This type is internal; it
  * is public only because another Quorate package uses it.
  *
- * @param era ZooKeeper or KRaft; the quorum is not checked in ZooKeeper mode
+ * @param era whether the cluster uses ZooKeeper or KRaft; the quorum is not checked in ZooKeeper mode
  * @param brokers the expected brokers. A broker that is missing from the cluster's metadata is treated as down
  * @param policy the safety policy for stopping nodes
  */
 public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
-    /** Copies the nodes. */
+    /** Copies the broker ids. */
     public RestartGate {
         brokers = Set.copyOf(brokers);
     }
 
     /**
-     * Checks nodes that would be down at the same time.
+     * Checks whether the given nodes can safely be down at the same time.
      *
      * @param state a fresh cluster state with brokers, topics, topic configs and, in KRaft mode, the quorum
      * @param toStop the nodes to stop; at least one

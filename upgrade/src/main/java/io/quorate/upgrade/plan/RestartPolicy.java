@@ -11,8 +11,8 @@ import java.util.TreeSet;
  * The safety conditions that must hold before nodes are stopped.
  *
  * @param level the requirement for partitions
- * @param isrMargin the number of in-sync replicas that must remain above {@code min.insync.replicas}, 0 or more. With 1, producers can
- *     continue even if a broker fails while another is restarting
+ * @param isrMargin how many in-sync replicas each partition must keep in addition to {@code min.insync.replicas}; must be 0 or more. With a
+ *     margin of 1, producers can continue even if a broker fails while another is restarting
  * @param quorumRule the requirement for the controller quorum
  * @param interruptibleTopics topics whose partitions may be offline, or refuse {@code acks=all}, while a node is down. This is intended for
  *     topics whose replication factor is 1 or equals {@code min.insync.replicas}

@@ -6,11 +6,7 @@ import java.util.stream.Collectors;
 
 /** The steps that roll back an upgrade from a given point, or the reasons why that is impossible. */
 public sealed interface Rollback {
-    /**
-     * Returns whether a rollback is possible.
-     *
-     * @return {@code true} if it is known to work
-     */
+    /** {@return whether a rollback is possible and is known to work} */
     boolean isPossible();
 
     /** {@return the rollback as human-readable text} */

@@ -41,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  * committed offsets and members, ACLs, quotas, and the timestamps of the records that groups read next. It changes nothing in the cluster.
  *
  * <p>Reading timestamps requires a consumer, which fetches one record per partition and one per committed offset. Only the timestamp and a
- * checksum of each record are kept, not its contents. Needs Kafka 2.6, for quotas. Not thread-safe, because consumers are not. The caller
- * owns {@code Admin} and the consumer and closes them.
+ * checksum of each record are kept, not its contents. Reading quotas needs Kafka 2.6 or later.
+ *
+ * <p>This class is not thread-safe, because the consumer is not. The caller owns {@code Admin} and the consumer and closes them.
  */
 public final class CutoverObserver {
     /** Classic consumers, and groups that only commit: a group without members has no protocol. */
@@ -177,9 +178,9 @@ public final class CutoverObserver {
         /**
          * Sets the consumer used to fetch individual records. It needs no {@code group.id}; partitions are assigned during the observation
          * and unassigned afterwards. Use the same {@code isolation.level} as MirrorMaker, and a low {@code max.partition.fetch.bytes}.
-         * Without a consumer, no timestamps are read, and the rules that need them are reported as unknown.
+         * Without a consumer, no timestamps are read, and the {@link CutoverCheck} rules that need them are reported as unknown.
          *
-         * @param records a consumer of the cluster that is not used concurrently; the caller closes it
+         * @param records a consumer for the cluster. It must not be used concurrently, and the caller closes it
          * @return this builder
          */
         public Builder consumer(Consumer<byte[], byte[]> records) {
@@ -235,7 +236,7 @@ public final class CutoverObserver {
         }
 
         /**
-         * Sets the clock. If not set, {@link Time#system()}.
+         * Sets the clock. Default: {@link Time#system()}.
          *
          * @param clock the clock
          * @return this builder
@@ -246,8 +247,9 @@ public final class CutoverObserver {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and by default
-         * the rules about topics are then reported as unverified. This setting has no effect if topics are known to be hidden.
+         * Tells Quorate to assume that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and
+         * by default the {@link CutoverCheck} rules about topics are then reported as unverified. This setting has no effect if topics are
+         * known to be hidden.
          *
          * @return this builder
          */

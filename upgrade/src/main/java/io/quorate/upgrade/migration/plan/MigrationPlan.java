@@ -67,9 +67,8 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     /**
-     * Returns whether the plan can be started.
-     *
-     * @return {@code true} if the preflight passed and the migration is in a known phase before finalization
+     * {@return whether the plan can be started} The preflight must have passed, and the migration must be in a known phase before
+     * finalization.
      */
     @Override
     public boolean isExecutable() {
@@ -80,7 +79,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     /**
      * Returns the plan as human-readable text.
      *
-     * @return multi-line text with the current phase, the preflight results, and the restarts and rollback of each phase
+     * @return multi-line text with the current phase, the preflight results, and, for each phase, its restarts and how to roll it back
      */
     @Override
     public String describe() {
@@ -88,10 +87,8 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and
-     * {@code text}. See {@code docs/json.md}.
-     *
-     * @return the JSON
+     * {@return the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and {@code text}} See
+     * {@code docs/json.md}.
      */
     @Override
     public String toJson() {

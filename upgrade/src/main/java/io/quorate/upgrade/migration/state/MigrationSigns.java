@@ -16,8 +16,8 @@ import java.util.TreeSet;
  *
  * @param brokers the mode of each broker that responded
  * @param controllers each controller that responded, and whether it runs with {@code zookeeper.metadata.migration.enable}
- * @param state {@code ZkMigrationState} of the active controller, if JMX is available: 1 means dual write, 2 means waiting, and 3 means
- *     finalized
+ * @param state {@code ZkMigrationState} of the active controller, if JMX is available: 1 means dual write, 2 means waiting for the
+ *     migration to start, and 3 means finalized
  * @param copied whether the topic metadata has been copied from ZooKeeper to the KRaft controllers; empty if that could not be determined
  * @param unseen nodes that did not respond, each with the reason
  */
@@ -38,7 +38,7 @@ public record MigrationSigns(
     }
 
     /**
-     * Returns the brokers in a mode.
+     * Returns the brokers in the given mode.
      *
      * @param mode the mode to filter by
      * @return node ids in ascending order
@@ -54,10 +54,8 @@ public record MigrationSigns(
     }
 
     /**
-     * Returns the controllers that run without {@code zookeeper.metadata.migration.enable}. Such a controller would finalize the migration
-     * if it became active.
-     *
-     * @return node ids in ascending order
+     * {@return the ids of the controllers that run without {@code zookeeper.metadata.migration.enable}, in ascending order} Such a
+     * controller would finalize the migration if it became active.
      */
     public Set<Integer> controllersWithoutFlag() {
         Set<Integer> found = new TreeSet<>();
@@ -70,9 +68,8 @@ public record MigrationSigns(
     }
 
     /**
-     * Returns the reasons why the phase is unknown: nodes contradict each other, or did not respond.
-     *
-     * @return the reasons; empty if {@link #phase()} is known
+     * {@return the reasons why the phase is unknown} Either nodes contradict each other, or they did not respond. The list is empty if
+     * {@link #phase()} is known.
      */
     public List<String> doubts() {
         List<String> doubts = new ArrayList<>(unseen);
@@ -103,11 +100,7 @@ public record MigrationSigns(
         return rest;
     }
 
-    /**
-     * Returns the current migration phase.
-     *
-     * @return the phase, or empty while there are {@link #doubts()}
-     */
+    /** {@return the current migration phase, or empty if {@link #doubts()} is not empty} */
     public Optional<MigrationPhase> phase() {
         if (!doubts().isEmpty()) {
             return Optional.empty();
