@@ -28,18 +28,19 @@ import org.apache.kafka.common.acl.AclBinding;
  * build a plan from a filtered or copied list, this information is lost. {@link #waiting} then checks the steps only against each other,
  * and assumes that you have given every consent.
  *
- * <p>A step may grant a permission only if the existing ACLs or the policy also grant that permission. This rule takes wildcard principals
- * and hosts, prefixes and implied operations into account. The rule is checked during planning, and again before each write:
+ * <p>While the plan is being applied, a principal must never gain a permission that it did not have before and that the policy does not
+ * declare. This rule takes wildcard principals and hosts, prefixes and implied operations into account. The rule is checked during
+ * planning, and again before each write:
  *
  * <ul>
  *   <li>An ALLOW is created only after the declared DENY ACLs that restrict it exist. If a creation fails, nothing is removed.
  *   <li>An ALLOW is removed only after the declared ALLOW ACLs that replace it exist.
  *   <li>A DENY is removed only after the declared DENY ACLs that replace it exist. Any undeclared ALLOW that the DENY restricts must be
  *       removed first. If such an ALLOW is on a resource that the policy does not {@linkplain io.quorate.topic.Ownership own}, the DENY
- *       stays. In that case, declare the DENY if you want to keep it, or declare the denied access as allowed if you want the DENY removed.
- *   <li>If {@code allow.everyone.if.no.acl.found} is set or unreadable, a resource without ACLs may be open to everyone. Its last existing
- *       ACL is therefore removed only after its declared ACLs are created. If it has no declared ACLs, the removal needs a consent for the
- *       resource.
+ *       stays. To keep this DENY, declare it in the policy. To have it removed, declare an ALLOW for the access that it denies.
+ *   <li>If {@code allow.everyone.if.no.acl.found} is enabled or cannot be read, a resource without ACLs may be open to everyone. The last
+ *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If no ACLs are
+ *       declared, the removal needs a consent for the resource.
  * </ul>
  *
  * @param clusterId the id of the cluster that the plan is for
@@ -66,7 +67,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     /**
-     * Finds the steps that would lock the caller out of the cluster, given its current ACLs.
+     * Finds the steps that would lock the caller out of the cluster, given the cluster's current ACLs.
      *
      * @param now the current access state
      * @param caller the principal that will apply the changes
@@ -82,7 +83,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      * tighten a limit without your consent.
      *
      * @param before the access state observed before the first step
-     * @param done the steps that have succeeded since
+     * @param done the steps that have succeeded since that observation
      * @return the reason for each unsafe step; all other steps may be applied, in any order
      */
     public Map<AccessStep, String> waiting(AccessState before, Collection<AccessStep> done) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A {@linkplain Claims claim}, which is an expiring lock, could not be acquired or was lost. The operation that needed the claim did not
- * start, or stopped before its next write.
+ * Thrown when a {@linkplain Claims claim}, which is an expiring lock, could not be acquired or was lost. The operation that needed the
+ * claim did not start, or stopped before its next write.
  */
 public final class ClaimException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

@@ -2,9 +2,9 @@
 package io.quorate.client;
 
 /**
- * Producer settings for common goals. All presets set {@code acks=all} and enable idempotence explicitly, because other settings can
- * silently disable idempotence otherwise. For durability, the topics also need three replicas, {@code min.insync.replicas=2} and no unclean
- * leader election. {@link ClientConfig#audit()} checks these topic settings if you pass the cluster state to the builder.
+ * Producer settings for common goals. All presets set {@code acks=all} and enable idempotence explicitly, because other settings could
+ * otherwise disable it silently. For durability, the topics also need three replicas, {@code min.insync.replicas=2} and no unclean leader
+ * election. {@link ClientConfig#audit()} checks these topic settings if you pass the cluster state to the builder.
  *
  * <pre>{@code
  * ClientConfig orders =
@@ -24,7 +24,7 @@ public final class ProducerPreset {
      * Returns settings that lose no acknowledged record and tolerate a rolling restart.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param clientId the name in quotas, logs and metrics
+     * @param clientId the {@code client.id}, which identifies the producer in quotas, logs and metrics
      * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder zeroLoss(String bootstrapServers, String clientId) {
@@ -50,7 +50,7 @@ public final class ProducerPreset {
      * Returns settings for a transactional producer.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param clientId the name in quotas, logs and metrics
+     * @param clientId the {@code client.id}, which identifies the producer in quotas, logs and metrics
      * @param transactionalId an id that is stable across restarts and unique to each instance, so that the previous instance is fenced
      * @return a builder with the settings of the preset, which you can override
      */
@@ -80,7 +80,7 @@ public final class ProducerPreset {
      * {@code with("acks", "1")} reduces durability, and the audit reports the override.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param clientId the name in quotas, logs and metrics
+     * @param clientId the {@code client.id}, which identifies the producer in quotas, logs and metrics
      * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder lowLatency(String bootstrapServers, String clientId) {
@@ -102,7 +102,7 @@ public final class ProducerPreset {
      * Returns settings with large, compressed batches for high throughput.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
-     * @param clientId the name in quotas, logs and metrics
+     * @param clientId the {@code client.id}, which identifies the producer in quotas, logs and metrics
      * @return a builder with the settings of the preset, which you can override
      */
     public static ClientConfig.Builder highThroughput(String bootstrapServers, String clientId) {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param nodeId its node id
  * @param endpoint its address on the listener through which the cluster was queried
  * @param rack its {@code broker.rack}, or {@code null} if it has none
- * @param fenced {@code true} if the broker is dead, starting or shutting down, so that the controller does not let it be a leader or an ISR
- *     member. A broker that has just died remains unfenced until {@code broker.session.timeout.ms} (default 9 s) expires.
+ * @param fenced {@code true} if the broker is dead, starting or shutting down. The controller does not let a fenced broker be a leader or
+ *     an ISR member. A broker that has just died remains unfenced until {@code broker.session.timeout.ms} (default 9 s) expires.
  */
 public record Broker(
         int nodeId, Endpoint endpoint, @Nullable String rack, boolean fenced) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 public record Gap(String subject, Kind kind, String cause) {
     /** Why something could not be read. */
     public enum Kind {
-        /** The principal may not read it. */
+        /** The principal is not authorized to read the data. */
         DENIED,
         /** No response arrived in time. */
         UNREACHABLE,
@@ -36,8 +36,8 @@ public record Gap(String subject, Kind kind, String cause) {
     private static final String NEEDS_CLIENT = "needs kafka-clients ";
 
     /**
-     * Creates a gap. An exception that is later thrown for this gap has Kafka's error as its cause. If Kafka returned no error, the cause
-     * is an {@code AuthorizationException} for {@code DENIED} and a {@code TimeoutException} for {@code UNREACHABLE}.
+     * Creates a gap. If an exception is later thrown because of this gap, that exception wraps Kafka's error. If Kafka returned no error,
+     * it wraps an {@code AuthorizationException} for {@code DENIED} and a {@code TimeoutException} for {@code UNREACHABLE}.
      */
     public Gap {
         if (kind == Kind.DENIED || kind == Kind.UNREACHABLE) {
@@ -79,8 +79,9 @@ public record Gap(String subject, Kind kind, String cause) {
     }
 
     /**
-     * Returns whether reading the data requires a newer kafka-clients. The difference matters: if the cluster lacks a feature, there is no
-     * data to miss. If only the client is too old, the cluster may have data that was not read.
+     * Returns whether reading the data requires a newer kafka-clients. This distinguishes an outdated client from a cluster that lacks a
+     * feature. If the cluster lacks the feature, there is no data to miss. If only the client is too old, the cluster may have data that
+     * was not read.
      *
      * @return {@code true} if {@linkplain #ofOldClient an outdated kafka-clients} caused this gap, even if the gap was loaded from a backup
      */

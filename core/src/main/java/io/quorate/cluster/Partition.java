@@ -34,16 +34,16 @@ public final class Partition {
     }
 
     /**
-     * Returns a builder for a partition without replicas and leader.
+     * Returns a builder for a partition that initially has no replicas and no leader.
      *
-     * @param index the partition's number in its topic, from 0
+     * @param index the partition's number in its topic, starting at 0
      * @return the builder
      */
     public static Builder builder(int index) {
         return new Builder(index);
     }
 
-    /** {@return the partition's number in its topic; from 0} */
+    /** {@return the partition's number in its topic, starting at 0} */
     public int index() {
         return index;
     }
@@ -54,20 +54,19 @@ public final class Partition {
     }
 
     /**
-     * Returns the replicas. During a reassignment these are the old and the new ones; see {@link #targetReplicas()}.
-     *
-     * @return node ids, the preferred leader first
+     * {@return the node ids of the replicas, with the preferred leader first} During a reassignment, the list includes both the old and the
+     * new replicas; see {@link #targetReplicas()}.
      */
     public List<Integer> replicas() {
         return replicas;
     }
 
-    /** {@return whether {@link ClusterState#reassignments()} lists this partition; {@code false} if that section was not read} */
+    /** {@return whether {@link ClusterState#reassignments()} lists this partition; {@code false} if reassignments were not read} */
     public boolean isReassigning() {
         return target != null;
     }
 
-    /** {@return the replicas that remain when the ongoing reassignment completes; {@link #replicas()} if none is known} */
+    /** {@return the replicas that remain when the ongoing reassignment completes, or {@link #replicas()} if no reassignment is known} */
     public List<Integer> targetReplicas() {
         return target == null ? replicas : target;
     }
@@ -83,18 +82,16 @@ public final class Partition {
     }
 
     /**
-     * Returns the eligible leader replicas (KIP-966). They are outside the ISR, but are certain to have every committed record.
-     *
-     * @return node ids; empty if ELR is not enabled
+     * {@return the node ids of the eligible leader replicas (ELR, KIP-966)} These replicas are outside the ISR, but are certain to have
+     * every committed record. The list is empty if ELR is not enabled.
      */
     public List<Integer> elr() {
         return elr;
     }
 
     /**
-     * Returns the replicas that were last known to be eligible, when both the ISR and the ELR are empty (KIP-966).
-     *
-     * @return node ids; empty if ELR is not enabled
+     * {@return the node ids of the last known eligible leader replicas (KIP-966)} This list applies when both the ISR and the ELR are
+     * empty. The list is empty if ELR is not enabled.
      */
     public List<Integer> lastKnownElr() {
         return lastKnownElr;
@@ -111,10 +108,8 @@ public final class Partition {
     }
 
     /**
-     * Returns whether the partition has fewer in-sync replicas than it should. A replica that is being copied to replace another replica
-     * does not make the partition under-replicated.
-     *
-     * @return {@code true} if the ISR is smaller than the {@linkplain #targetReplicationFactor() target replication factor}
+     * {@return whether the ISR is smaller than the {@linkplain #targetReplicationFactor() target replication factor}} A replica that is
+     * being copied to replace another replica does not make the partition under-replicated.
      */
     public boolean isUnderReplicated() {
         return isr.size() < targetReplicationFactor();
@@ -137,7 +132,7 @@ public final class Partition {
     }
 
     /**
-     * Returns whether producers with {@code acks=all} are refused by Kafka 3.7 or newer; see {@link MinIsr#required}.
+     * Returns whether Kafka 3.7 or later rejects {@code acks=all} writes to this partition; see {@link MinIsr#required}.
      *
      * @param minInSyncReplicas the topic's {@code min.insync.replicas}
      * @return {@code true} if the ISR is smaller than {@link #effectiveMinIsr}
@@ -212,7 +207,7 @@ public final class Partition {
         /**
          * Sets the replicas, and discards the target of a reassignment. If not set, there are none.
          *
-         * @param nodeIds the preferred leader first
+         * @param nodeIds the node ids of the replicas, with the preferred leader first
          * @return this builder
          */
         public Builder replicas(List<Integer> nodeIds) {

@@ -25,7 +25,7 @@ public final class GrafanaDashboard {
     private GrafanaDashboard() {}
 
     /**
-     * Renders a dashboard for a Prometheus that scrapes a single cluster. The same file is on the class path as
+     * Renders a dashboard for a Prometheus server that scrapes a single cluster. The same file is on the class path as
      * {@code io/quorate/health/quorate-dashboard.json}.
      *
      * @return the file

@@ -9,11 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The properties of one node, as its {@code server.properties}. It contains no secrets: passwords are references to files.
+ * Generates the {@code server.properties} of one node. The properties contain no secrets: passwords are references to files, which Kafka
+ * reads through its {@code DirectoryConfigProvider}.
  *
- * <p>Values are preserved exactly: everything but printable ASCII is escaped. Values that Kafka or a container runtime would split are
- * rejected. The path of a mounted log directory or of the secrets directory must not contain a comma or a colon. The SCRAM user name must
- * not contain a comma. Secrets are read through Kafka's {@code DirectoryConfigProvider}.
+ * <p>Values are preserved exactly: everything but printable ASCII is escaped. A value is rejected if it contains a character that Kafka or
+ * a container runtime would treat as a separator. Therefore, the path of a mounted log directory or of the secrets directory must not
+ * contain a comma or a colon. The SCRAM user name must not contain a comma.
  */
 public final class ServerProperties {
     private static final Map<String, String> WHY = Map.of(
@@ -52,7 +53,7 @@ public final class ServerProperties {
     }
 
     /**
-     * Returns the file of a node, ordered for readability and with a comment where a value is not obvious.
+     * Returns the properties file of a node. The entries are ordered for readability, and values that are not obvious have a comment.
      *
      * @param topology the cluster
      * @param nodeId the node

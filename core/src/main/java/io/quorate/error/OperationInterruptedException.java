@@ -2,8 +2,8 @@
 package io.quorate.error;
 
 /**
- * The calling thread was interrupted while it waited for the cluster. The thread's interrupt flag is set again. Operations already started
- * on the cluster continue.
+ * Thrown when the calling thread is interrupted while it waits for the cluster. The thread's interrupt flag is set again. Operations
+ * already started on the cluster continue.
  */
 public final class OperationInterruptedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

@@ -5,7 +5,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 
 /**
- * A group of any type, as a coordinator lists it.
+ * A group of any type, as listed by its group coordinator.
  *
  * @param groupId the group id
  * @param type classic, consumer (KIP-848), share (KIP-932) or streams (KIP-1071); unknown if the brokers do not report it (before Kafka

@@ -28,11 +28,11 @@ public record ResetProblem(Kind kind, String subject, String detail) implements 
         GROUP_NOT_EMPTY,
         /** The group does not consume partitions, or this kafka-clients version cannot alter the offsets of its group type. */
         WRONG_TYPE,
-        /** The offset is not in the log. */
+        /** The requested offset is outside the range of the partition's log. */
         OUT_OF_RANGE,
-        /** The time is in the future, or after the last record of every partition. */
+        /** The requested time is in the future, or after the last record of every partition. */
         AFTER_LAST_RECORD,
-        /** The target is relative to the committed offset, and there is none. */
+        /** The requested offset is relative to the committed offset, but the group has no committed offset. */
         NO_COMMIT,
         /** There is nothing to reset. */
         NOTHING_MEANT,

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * The result of an offset reset.
  *
  * @param plan the plan
- * @param applied the partitions whose commits were written
+ * @param applied the partitions whose new offsets were written
  * @param problems why the other offsets were not written or not confirmed; a problem found before the first write prevents all writes
  */
 public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<ResetProblem> problems)
@@ -24,7 +24,7 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
         problems = List.copyOf(problems);
     }
 
-    /** {@return whether everything was written} */
+    /** {@return whether all offsets were written} */
     public boolean isComplete() {
         return problems.isEmpty();
     }

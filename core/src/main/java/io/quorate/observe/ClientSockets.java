@@ -18,8 +18,9 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * Sockets that connect as Kafka's clients do. If the client settings enable TLS, the sockets use the configured trust store and client
- * certificate. They are meant for code that contacts a node without {@code Admin}, such as {@link KafkaVersionProbe}.
+ * Creates sockets that connect in the same way as Kafka clients. If the client settings enable TLS, the sockets use the configured trust
+ * store and client certificate. The sockets are meant for code that contacts a node without {@code Admin}, such as
+ * {@link KafkaVersionProbe}.
  *
  * <pre>{@code
  * UpgradeObserver.builder(admin).sockets(ClientSockets.of(clientConfig))
@@ -31,7 +32,7 @@ public final class ClientSockets {
     private ClientSockets() {}
 
     /**
-     * Returns a socket factory that connects as a Kafka client with these settings would.
+     * Returns a socket factory whose sockets connect in the same way as a Kafka client with the given settings.
      *
      * @param clientConfig the settings of a client; only {@code security.protocol} and {@code ssl.*} are used
      * @return a factory for plaintext or TLS sockets

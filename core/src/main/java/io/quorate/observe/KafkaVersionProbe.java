@@ -34,12 +34,14 @@ import org.apache.kafka.common.KafkaException;
 
 /**
  * Reads the features and protocol versions that each node supports. {@code Upgrades.brokerVersions} in {@code quorate-upgrade} derives the
- * Kafka release from them. The probe asks brokers for their supported features through {@code Admin}. If those features do not include
- * {@code metadata.version}, the probe also reads the broker's {@code inter.broker.protocol.version}. If neither response identifies the
- * broker's release, the probe sends an {@code ApiVersions} request on a separate connection. Controllers are always queried with
- * {@code ApiVersions}. That request needs no authorization, but the node's endpoint must be set on the builder.
+ * Kafka release from them.
  *
- * <p>Tested on Kafka 2.1 to 4.3. It changes nothing in the cluster. Thread-safe. The caller owns {@code Admin}.
+ * <p>The probe asks brokers for their supported features through {@code Admin}. If those features do not include {@code metadata.version},
+ * the probe also reads the broker's {@code inter.broker.protocol.version}. If neither response identifies the broker's release, the probe
+ * sends an {@code ApiVersions} request on a separate connection. Controllers are always queried with {@code ApiVersions}. The
+ * {@code ApiVersions} request needs no authorization, but the node's endpoint must be set on the builder.
+ *
+ * <p>The probe is thread-safe, changes nothing in the cluster, and was tested on Kafka 2.1 to 4.3. The caller closes {@code Admin}.
  */
 public final class KafkaVersionProbe {
     private static final String METADATA_VERSION = "metadata.version";
@@ -67,7 +69,7 @@ public final class KafkaVersionProbe {
     }
 
     /**
-     * Queries the given nodes. Blocks for a few call timeouts at most for each node that does not respond.
+     * Queries the given nodes. Each node that does not respond can delay this method by up to a few times the call timeout.
      *
      * @param brokers nodes that {@code Admin} can reach
      * @param controllers nodes that {@code Admin} cannot reach; a node in both sets is queried as a broker
@@ -276,9 +278,9 @@ public final class KafkaVersionProbe {
         /**
          * Sets the timeout of each call. The default is 10 s.
          *
-         * @param value more than zero
+         * @param value the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if the timeout is not positive
          */
         public Builder callTimeout(Duration value) {
             this.callTimeout = Durations.positive("callTimeout", value);

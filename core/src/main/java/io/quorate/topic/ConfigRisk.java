@@ -12,8 +12,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: the risk of changing one config. Shared by topic policies, {@code configs()} and
- * restores.
+ * The risk of changing one config. Topic policies, {@code configs()} and restores all use this assessment. This type is internal; it is
+ * public only because another Quorate package uses it.
  *
  * @param risk the risk category
  * @param reason the consequence of the change
@@ -39,7 +39,7 @@ public record ConfigRisk(Risk risk, String reason) {
      * @param key the Kafka config name
      * @param seen the effective value
      * @param declared the new value, which Kafka must be able to parse
-     * @return the most severe risk; data loss for configs that Quorate does not know
+     * @return the most severe risk, which is {@link Risk#DATA_LOSS} for a config that Quorate does not know
      */
     public static ConfigRisk of(Topic topic, String key, String seen, String declared) {
         Map<String, String> after = key.equals("segment.bytes")
@@ -64,7 +64,7 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * {@return the risks of a change of a broker config} A safe change may still have a {@link #warning}. The effect on topics that inherit
+     * {@return the risks of changing a broker config} A safe change may still have a {@link #warning}. The effect on topics that inherit
      * the config is assessed by {@link #between}.
      * @param key the config name
      * @param before the effective value now; empty if there is none, or it is unknown
@@ -80,7 +80,8 @@ public record ConfigRisk(Risk risk, String reason) {
      * @param state the observed cluster state, which must include topics and features
      * @param resource the resource to change
      * @param keys the config names that would be written
-     * @return data loss if a partition has no leader or was not observed, durability if an ISR is not full, otherwise empty
+     * @return {@link Risk#DATA_LOSS} if an affected partition has no leader or was not observed, or {@link Risk#DURABILITY} if the ISR of
+     *     an affected partition is not full. Otherwise, the result is empty
      */
     public static Optional<ConfigRisk> ofEligibleLeaders(
             ClusterState state, ConfigResource resource, Set<String> keys) {
@@ -94,7 +95,7 @@ public record ConfigRisk(Risk risk, String reason) {
                 : Optional.of(new ConfigRisk(allLed ? Risk.DURABILITY : Risk.DATA_LOSS, impact.describe()));
     }
 
-    /** {@return the names of the configs that influence the effect of changing other configs} */
+    /** {@return the names of the configs whose values are needed to assess changes to other configs} */
     public static Set<String> contextKeys() {
         return Set.of(
                 EffectiveConfigs.CLEANUP_POLICY,
@@ -106,7 +107,8 @@ public record ConfigRisk(Risk risk, String reason) {
     }
 
     /**
-     * Returns whether two values of a config are equivalent. Kafka reports numbers in normalised form and preserves the order of lists.
+     * Returns whether two values of a config are equivalent. Comparing the strings is not enough, because Kafka reports numbers in
+     * normalised form, and reports list elements in the order in which they were written.
      *
      * @param key the config name
      * @param one the first value

@@ -23,8 +23,9 @@ import java.util.function.UnaryOperator;
  * Converts the topics of a cluster into policies, as a starting point for a policy file. Only topic-level overrides are declared, not
  * configs inherited from brokers, so applying the policies to the same cluster changes nothing.
  *
- * <p>During a reassignment, a policy declares the target replication factor of the reassignment. An out-of-sync replica may belong to a
- * reassignment. If Quorate cannot rule that out, for example without DESCRIBE on the cluster, the policy omits the replication factor.
+ * <p>During a reassignment, a policy declares the target replication factor of the reassignment. If a replica is out of sync, Quorate
+ * cannot always tell whether a reassignment is still adding that replica, for example if the principal lacks DESCRIBE on the cluster. In
+ * that case, the policy omits the replication factor.
  *
  * <pre>{@code
  * ExistingTopics existing = ExistingTopics.of(ClusterObserver.using(admin).observe());
@@ -51,7 +52,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
      * Derives policies from the topics of a cluster.
      *
      * @param state the observed cluster state, which must include topics, topic configs, brokers and reassignments
-     * @return their policies
+     * @return the policies, and a message for everything that was left out
      */
     public static ExistingTopics of(ClusterState state) {
         return of(state, Map.of());
@@ -62,7 +63,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
      *
      * @param state the observed cluster state, which must include topics, topic configs, brokers and reassignments
      * @param owners the owners by topic name prefix; the longest matching prefix wins
-     * @return their policies
+     * @return the policies, and a message for everything that was left out
      */
     public static ExistingTopics of(ClusterState state, Map<String, String> owners) {
         ExistingTopics plain = withoutRules(state, owners);
@@ -70,12 +71,12 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     }
 
     /**
-     * Derives policies from the topics of a backup, and assigns their owners. No rules are derived, because a backup lacks the broker
-     * defaults.
+     * Derives policies from the topics of a backup, and assigns their owners. No high-availability rules are derived, because a backup
+     * lacks the broker defaults.
      *
      * @param backup the backup
      * @param owners the owners by topic name prefix; the longest matching prefix wins
-     * @return their policies
+     * @return the policies, and a message for everything that was left out
      */
     public static ExistingTopics of(ClusterBackup backup, Map<String, String> owners) {
         return withoutRules(SavedTopics.state(backup), owners);

@@ -11,9 +11,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 /**
  * The names of topics, groups, transactional ids and users that a declaration, such as a policy file, manages. If a resource has an owned
  * name but is not declared, it is reported as a difference. Resources with other names are never removed, and the declaration's topic
- * patterns and rules do not apply to them.
+ * patterns and topic rules do not apply to them.
  *
- * @param names the owned names: each a literal name, a prefix followed by {@code *}, or {@code *} for the whole cluster
+ * @param names the owned names. Each entry is a literal name, a prefix followed by {@code *}, or {@code *} for the whole cluster
  */
 public record Ownership(Set<String> names) {
     private static final String ALL = "*";
@@ -32,7 +32,7 @@ public record Ownership(Set<String> names) {
         names = java.util.Collections.unmodifiableSet(new TreeSet<>(names));
     }
 
-    /** {@return an ownership of no names} */
+    /** {@return an ownership that includes no names} */
     public static Ownership none() {
         return new Ownership(Set.of());
     }

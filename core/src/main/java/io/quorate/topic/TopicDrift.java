@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** One difference between a topic and its declaration, with its remedy and the risk of the fix. */
+/** A drift is one difference between a topic and its declaration. Each drift includes a remedy and the risk of applying it. */
 public sealed interface TopicDrift extends Finding {
     /** Whether action is required. */
     enum Severity {
@@ -140,7 +140,7 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * The topic was deleted and created again since its id was declared in the policy.
+     * The topic was deleted and created again after its id was declared in the policy.
      *
      * @param topic the topic name
      * @param declared the id in the policy
@@ -164,7 +164,7 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * The declared name collides with an existing topic in metric names, because they differ only in '.' and '_'.
+     * The declared name and the name of an existing topic collide in metric names, because the two names differ only in '.' and '_'.
      *
      * @param topic the declared name
      * @param existing the name of the existing topic
@@ -318,7 +318,7 @@ public sealed interface TopicDrift extends Finding {
      * {@code TopicDeletion} for that.
      *
      * @param topic the topic name
-     * @param severity a violation if the policies are {@linkplain TopicPolicies.Builder#exact() exact}
+     * @param severity the severity, which is {@code VIOLATION} if the policies are {@linkplain TopicPolicies.Builder#exact() exact}
      */
     record Undeclared(String topic, Severity severity) implements TopicDrift {
         @Override
@@ -348,7 +348,7 @@ public sealed interface TopicDrift extends Finding {
      * @param topic the topic name
      * @param key the config name
      * @param value the value of the override
-     * @param severity a violation if the policy is {@linkplain TopicPolicy#isExact() exact}
+     * @param severity the severity, which is {@code VIOLATION} if the policy is {@linkplain TopicPolicy#isExact() exact}
      */
     record UndeclaredOverride(String topic, String key, String value, Severity severity) implements TopicDrift {
         @Override
@@ -373,7 +373,7 @@ public sealed interface TopicDrift extends Finding {
      * @param topic the topic name
      * @param key the config name
      * @param seen the value and where it comes from
-     * @param severity a violation if the policy requires declared values to be set on the topic itself
+     * @param severity the severity, which is {@code VIOLATION} if the policy requires declared values to be set on the topic itself
      */
     record Inherited(String topic, String key, ConfigValue seen, Severity severity) implements TopicDrift {
         @Override
@@ -396,7 +396,7 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * The topic breaks a rule for all topics, or is not co-partitioned as declared.
+     * The topic breaks a rule that applies to all topics, or is not co-partitioned as declared.
      *
      * @param topic the topic name
      * @param describe the requirement and the observed state

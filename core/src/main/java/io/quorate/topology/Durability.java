@@ -10,13 +10,13 @@ import java.util.Optional;
 /**
  * The default replication and durability settings of topics, including Kafka's internal topics.
  *
- * @param replicationFactor {@code default.replication.factor}
- * @param minInSyncReplicas {@code min.insync.replicas}
+ * @param replicationFactor the value of {@code default.replication.factor}
+ * @param minInSyncReplicas the value of {@code min.insync.replicas}
  * @param internalReplicationFactor the replication factor of the offsets, transaction state and share group state topics
  * @param internalMinIsr the min ISR of the transaction state and share group state topics
- * @param uncleanElection {@code unclean.leader.election.enable}
- * @param topicCreation {@code auto.create.topics.enable}
- * @param retention {@code log.retention.ms}; empty for Kafka's default of seven days
+ * @param uncleanElection the setting for {@code unclean.leader.election.enable}
+ * @param topicCreation the setting for {@code auto.create.topics.enable}
+ * @param retention the value of {@code log.retention.ms}; empty for Kafka's default of seven days
  */
 public record Durability(
         int replicationFactor,
@@ -51,11 +51,12 @@ public record Durability(
     }
 
     /**
-     * Returns typical settings: internal topics replicated like other topics, no unclean leader election, no automatic topic creation.
+     * Returns typical settings. Internal topics are replicated like other topics. Unclean leader election and automatic topic creation are
+     * disabled.
      *
      * @param replicationFactor how many replicas a partition has
      * @param minInSyncReplicas how many replicas must have a record before it is acknowledged
-     * @return the defaults
+     * @return the settings
      */
     public static Durability of(int replicationFactor, int minInSyncReplicas) {
         return new Durability(
@@ -105,7 +106,7 @@ public record Durability(
     /**
      * Returns these settings as broker configs.
      *
-     * @param release the brokers' Kafka release; share group configs are included from 4.0
+     * @param release the brokers' Kafka release; share group configs are included for Kafka 4.0 or later
      * @return the configs by key, ordered for readability
      */
     public Map<String, String> brokerConfigs(Release release) {

@@ -21,7 +21,7 @@ public record Release(int major, int minor, int patch) implements Comparable<Rel
     /**
      * Parses a release number.
      *
-     * @param text such as {@code 4.3.1} or {@code 4.3}
+     * @param text a release number, such as {@code 4.3.1} or {@code 4.3}
      * @return the release
      * @throws IllegalArgumentException if the text is not a release number
      */
@@ -39,7 +39,7 @@ public record Release(int major, int minor, int patch) implements Comparable<Rel
     }
 
     /**
-     * Returns whether this is the given release line or a later one.
+     * Returns whether this release belongs to the given minor version or a later one.
      *
      * @param otherMajor the major version
      * @param otherMinor the minor version

@@ -44,8 +44,8 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>A <i>run</i> executes a plan and records its progress in an {@link UpgradeJournal}. If your process dies, start your program again
- * with the same journal. The run then continues from the current state of the cluster. If you repeat a start, finalization or rollback that
- * is already complete, the call returns its outcome and changes nothing.
+ * with the same journal. The run then continues from the current state of the cluster. If you call {@link #start}, {@link #finalizeUpgrade}
+ * or {@link #rollBack} again after that operation has completed, the call returns the earlier outcome and changes nothing.
  *
  * <p>Immutable and thread-safe: methods such as {@link #listener} return a modified copy.
  */
@@ -93,7 +93,7 @@ public final class Upgrades {
      * connections need TLS, use {@link UpgradeObserver#observeBrokerVersions} with {@link UpgradeObserver.Builder#sockets}.
      *
      * @param quorate the cluster
-     * @return the releases by broker id, in order; if a release is unknown, its {@link DetectedVersion#evidence()} gives the reason
+     * @return the releases, sorted by broker id; if a release is unknown, its {@link DetectedVersion#evidence()} gives the reason
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public static Map<Integer, DetectedVersion> brokerVersions(Quorate quorate) {
@@ -131,7 +131,8 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how long a started node may make no progress in log recovery or catch-up. The default is 10 min.
+     * Sets the timeout for a restarted node to rejoin the cluster. The timeout expires if the node makes no progress for this long while it
+     * recovers its logs or catches up with the leaders. The default is 10 min.
      *
      * @param value a positive duration
      * @return a copy with this setting
@@ -216,7 +217,7 @@ public final class Upgrades {
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
      * @throws io.quorate.upgrade.execute.UpgradeRefusedException if {@link #start} has not finished, or if the plan is a restart. It is
-     *     also thrown for a plan that is not executable and was never started. Nothing was changed
+     *     also thrown for a plan that is not executable and was never started. In each case, nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
     public UpgradeExecution finalizeUpgrade(UpgradePlan plan) {
@@ -236,8 +237,7 @@ public final class Upgrades {
     }
 
     /**
-     * Resumes the start, finalization or rollback that the journal records as unfinished. This is the same as calling {@link #resume(Map)}
-     * with no secrets.
+     * Resumes the unfinished run in the journal. This is the same as calling {@link #resume(Map)} with no secrets.
      *
      * @return the run; empty if there is none
      */
@@ -246,14 +246,15 @@ public final class Upgrades {
     }
 
     /**
-     * Resumes the start, finalization or rollback that the journal records as unfinished, using the stored plan. It also resumes a run that
-     * was blocked or aborted, so a standby process should check {@link #status()} first. This method never begins a new finalization.
+     * Resumes the unfinished run in the journal, whether it was begun by {@link #start}, {@link #finalizeUpgrade} or {@link #rollBack}. The
+     * run uses the plan that is stored in the journal. This method also resumes a run that was blocked or aborted, so a standby process
+     * should check {@link #status()} first. This method never begins a new finalization.
      *
      * @param secrets the secrets of the plan's config changes, which the journal does not store
      * @return the run, with the same id; empty if there is none
      * @throws io.quorate.upgrade.execute.UpgradeRefusedException if a secret is missing, or if the run was begun by an earlier Quorate
-     *     release that did not store the plan. If a secret is missing, this method first starts the nodes that the run had stopped. A node
-     *     stays down if its update was interrupted or has failed
+     *     release that did not store the plan. If a secret is missing, this method starts the nodes that the run had stopped, and then
+     *     throws. However, a node stays down if its update was interrupted or has failed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */
     public Optional<UpgradeExecution> resume(Map<String, String> secrets) {
@@ -263,7 +264,7 @@ public final class Upgrades {
     /**
      * Returns the status of the cluster's latest run, even while another process is executing that run. Changes nothing.
      *
-     * @return empty if the journal has no run
+     * @return the status; empty if the journal has no run
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Optional<UpgradeStatus> status() {

@@ -7,7 +7,7 @@ import io.quorate.result.Finding;
  * A violation of a cutover rule, or data that could not be read. In a report, it has the level of its {@link CutoverItem}.
  *
  * @param subject the affected resource, for example {@code group billing in orders-3}
- * @param seen what was observed, with values
+ * @param seen what was observed, including the actual values
  * @param remedy what to do about it; starts with {@code Optional:} if the item is {@linkplain CutoverItem.Accepted accepted}
  */
 public record CutoverFinding(String subject, String seen, String remedy) implements Finding {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  *
  * @param sourceClusterId the id of the source cluster
  * @param targetClusterId the id of the target cluster
- * @param observedAt the time of the earlier of the two observations
+ * @param observedAt the time at which the source or the target cluster was observed, whichever is earlier
  * @param items the result of each rule, in rule order
  */
 public record CutoverReport(
@@ -30,7 +30,7 @@ public record CutoverReport(
      * Returns the result of a rule.
      *
      * @param rule the rule
-     * @return its item
+     * @return the item that holds the rule's result
      */
     public CutoverItem item(CutoverRule rule) {
         return items.stream()

@@ -6,11 +6,16 @@ package io.quorate.backup.plan;
  * with the same name.
  */
 public enum OffsetRestore {
-    /** Restores exact offsets if the cluster id and topic id match the backup, and warns otherwise. Topic ids require Kafka 2.8. */
+    /**
+     * Restores the exact offsets if the cluster id and topic id match the backup. If an id differs, the offsets are skipped with a warning.
+     * Topic ids require Kafka 2.8 or later.
+     */
     EXACT,
     /**
-     * Restores exact offsets if the cluster id and topic id match the backup. Otherwise, commits the first offset at or after the timestamp
-     * of the group's next record. Records may be reprocessed, but none is skipped if the target has the same records in the same order.
+     * Restores the exact offsets if the cluster id and topic id match the backup, and otherwise looks up the offsets by timestamp. The
+     * backup stores the timestamp of the record that the group would have read next. The restore commits the offset of the first record on
+     * the target with that timestamp or a later one. Records may be reprocessed, but none is skipped if the target has the same records in
+     * the same order.
      */
     BY_TIMESTAMP
 }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param backup the backup to restore
  * @param targetId the id of the target cluster
  * @param options what the restore may do
- * @param steps one step for each item, in execution order
+ * @param steps one step for each item, such as a topic or an ACL, in execution order
  * @param kept the items that exist on the target but not in the backup; they are left unchanged
  */
 public record RestorePlan(
@@ -57,9 +57,10 @@ public record RestorePlan(
 
     /**
      * Returns the reasons why this plan no longer matches the target. A planned change that is already in effect, possibly from an earlier
-     * run of this plan, does not make the plan stale. The plan also stays valid if a group has reached or passed a planned offset.
+     * run of this plan, does not make the plan stale. The plan also stays valid if a group has meanwhile committed the offset that the plan
+     * would restore, or a later offset.
      *
-     * @param now a plan of the same backup with the same options, made now
+     * @param now a new plan for the same backup and the same options
      * @return human-readable differences; empty if this plan can be applied
      */
     public List<String> outdatedBy(RestorePlan now) {

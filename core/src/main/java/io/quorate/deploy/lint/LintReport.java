@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of a lint: all problems, and the input that could not be read.
+ * The result of linting deployment files: all problems, and the input that could not be read.
  *
  * @param findings the findings, sorted by file and line
  * @param unreadable the files or parts of files that could not be read or interpreted, with the reasons; they were not checked
@@ -69,10 +69,9 @@ public record LintReport(
     }
 
     /**
-     * Returns the report as text: a line for each finding, and the totals. For a file with many findings, only the first few findings of
-     * each rule are shown in full. The rest are shown as line numbers, so that the report fits on a screen.
-     *
-     * @return the text, which ends with a line break
+     * {@return the report as text, with a line for each finding, followed by the totals} For a file with many findings, only the first few
+     * findings of each rule are shown in full. The rest are shown as line numbers, so that the report fits on a screen. The text ends with
+     * a line break.
      */
     public String describe() {
         long errors = findings.stream()

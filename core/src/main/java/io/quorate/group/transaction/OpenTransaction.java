@@ -34,7 +34,7 @@ public record OpenTransaction(
      *
      * @param producerId the producer id
      * @param epoch the producer epoch
-     * @param coordinatorEpoch the epoch of the coordinator that last wrote a marker for it; 0 if there was none
+     * @param coordinatorEpoch the epoch of the coordinator that last wrote a transaction marker for this producer; 0 if there was none
      * @param transactionalId its {@code transactional.id}; empty if no coordinator knows the producer
      */
     public record Writer(long producerId, int epoch, int coordinatorEpoch, Optional<String> transactionalId) {}

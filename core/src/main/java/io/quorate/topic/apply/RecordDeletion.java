@@ -28,7 +28,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Deletes the oldest records of partitions, using a plan that lists the groups that have not read them. Deleted records cannot be restored.
+ * Deletes the oldest records of partitions. You first create a plan, which lists the groups that have not yet consumed those records, and
+ * then apply the plan. Deleted records cannot be restored.
  *
  * <pre>{@code
  * RecordDeletionPlan plan = quorate.recordDeletion().plan("orders", midnight).movingGroups();
@@ -37,13 +38,17 @@ import org.apache.kafka.common.TopicPartition;
  * }</pre>
  *
  * <p>Needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. Moving a group's offsets needs READ on the
- * group and on the topics. If no broker responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe.
- * The caller owns {@code Admin} and closes it.
+ * group and on the topics.
  *
- * <p>A plan is refused for an internal topic, {@code cleanup.policy=compact}, a partition without a leader, a time in the future, and an
- * offset beyond the end or inside an open transaction. If ACLs may hide some groups, or groups cannot be read, the plan says so but is not
- * refused. A deletion succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again.
- * If the records were deleted but a group's committed offsets could not be moved, make and apply a new plan for the same offsets.
+ * <p>This class is thread-safe. The caller owns the {@code Admin} client and closes it. If no broker responds, each method throws
+ * {@link io.quorate.observe.ClusterObservationException}.
+ *
+ * <p>A plan is refused if a topic is internal or has {@code cleanup.policy=compact}, or if a partition has no leader. It is also refused if
+ * the cutoff time is in the future, or if an offset is beyond the end of the log or inside an open transaction. If ACLs may hide some
+ * groups, or groups cannot be read, the plan says so but is not refused.
+ *
+ * <p>A deletion succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again. If the
+ * records were deleted but a group's committed offsets could not be moved, make and apply a new plan for the same offsets.
  */
 public final class RecordDeletion {
     private final AdminCalls calls;
@@ -93,7 +98,8 @@ public final class RecordDeletion {
     }
 
     /**
-     * Plans to delete, in each partition, everything before the first record at or after a time, up to the last stable offset. Changes
+     * Plans to delete the records that precede a cutoff time. In each partition, this method looks up the first record whose timestamp is
+     * at or after that time. The plan deletes all records before that record, but never goes beyond the last stable offset. Changes
      * nothing.
      *
      * <p>Kafka's timestamp lookup skips records without a timestamp, as if they were old. The plan deletes such records if a record older
@@ -127,12 +133,13 @@ public final class RecordDeletion {
     }
 
     /**
-     * Plans from an {@code --offset-json-file} of {@code kafka-delete-records.sh}, as {@link #plan(Map)} does. Changes nothing.
+     * Plans a deletion like {@link #plan(Map)}, but reads the offsets from a file. The file has the {@code --offset-json-file} format of
+     * {@code kafka-delete-records.sh}. Changes nothing.
      *
      * @param offsetJsonFile the file
      * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
      * @throws IOException if the file cannot be read
-     * @throws IllegalArgumentException if it is malformed, or names a partition twice
+     * @throws IllegalArgumentException if the file is malformed, or names a partition twice
      */
     public RecordDeletionPlan plan(Path offsetJsonFile) throws IOException {
         return plan(OffsetJsonFile.read(offsetJsonFile));
@@ -144,8 +151,8 @@ public final class RecordDeletion {
      *
      * @param json the result of {@link RecordDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint
-     * @throws IllegalArgumentException if it is not the JSON of an executable plan of this kind
-     * @throws io.quorate.result.PlanChangedException if its changes were edited
+     * @throws IllegalArgumentException if the JSON does not describe an executable record deletion plan
+     * @throws io.quorate.result.PlanChangedException if the planned changes were edited in the JSON
      */
     public RecordDeletionPlan restorePlan(String json) {
         RecordDeletionPlan plan = StoredJson.restore(
@@ -158,7 +165,7 @@ public final class RecordDeletion {
      * Applies a plan, as {@link #apply(RecordDeletionPlan, Collection)} does.
      *
      * @param plan the plan
-     * @param consents {@link Risk#DATA_LOSS} for each topic that loses records
+     * @param consents a consent to {@link Risk#DATA_LOSS} for each topic that loses records
      * @return the result, with the reason for each failure
      */
     public OperationResult apply(RecordDeletionPlan plan, TopicConsent... consents) {
@@ -166,12 +173,13 @@ public final class RecordDeletion {
     }
 
     /**
-     * Applies a plan. Nothing is deleted if the plan has problems, a consent is missing, the cluster id or a topic id differs, or a group
-     * would lose more unread records than the plan says. Once these checks pass, each partition succeeds or fails independently.
+     * Applies a plan. Nothing is deleted if the plan has problems, a consent is missing, the cluster id or a topic id has changed since
+     * planning, or a group would lose more unread records than the plan says. Once these checks pass, each partition succeeds or fails
+     * independently.
      *
      * @param plan the plan
-     * @param consents {@link Risk#DATA_LOSS} for each topic that loses records
-     * @return a success if every new log start offset was read back, and group offsets were moved if the plan says so
+     * @param consents a consent to {@link Risk#DATA_LOSS} for each topic that loses records
+     * @return the result, which is successful if Kafka reports every new log start offset and any planned group offsets were committed
      */
     public OperationResult apply(RecordDeletionPlan plan, Collection<TopicConsent> consents) {
         List<String> problems = new ArrayList<>(plan.problems());

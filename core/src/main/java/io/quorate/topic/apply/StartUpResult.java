@@ -26,10 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether an application may start with the topics that it found. Differences that {@linkplain TopicPolicies#isHarmful would harm it} are
- * violations; the others are warnings. A rollback of the application can fail the check. For example, if the newer version shortened a
- * topic's retention, the older version finds less retention than it declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a
- * difference such as a shorter retention. Immutable.
+ * The result of checking an application's topics at start-up, which tells whether the application may start. The check compares the topics
+ * with their declarations. Differences that {@linkplain TopicPolicies#isHarmful would harm the application} are violations; the others are
+ * warnings. A rollback of the application can fail the check. For example, if the newer version shortened a topic's retention, the older
+ * version finds a shorter retention than it declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a difference such as a
+ * shorter retention. Immutable.
  */
 public final class StartUpResult implements OperationResult {
 
@@ -57,17 +58,17 @@ public final class StartUpResult implements OperationResult {
      *
      * @param policies the policies that were checked
      * @param result the result that a {@link StartUpListener} received
-     * @return the verdict
+     * @return the start-up result
      */
     public static StartUpResult of(TopicPolicies policies, ReconcileResult result) {
         return new StartUpResult(policies, result, policies::isHarmful, Map.of());
     }
 
     /**
-     * Re-evaluates the same findings with a different rule.
+     * Re-evaluates the same differences, using a custom rule to decide which of them are violations.
      *
      * @param fails selects the violations among all differences; {@code drift -> true} makes every difference a violation
-     * @return the new verdict
+     * @return the new start-up result
      */
     public StartUpResult failingOn(Predicate<TopicDrift> fails) {
         return new StartUpResult(policies, details, fails, nearestNames);

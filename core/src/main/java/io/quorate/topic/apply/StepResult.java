@@ -6,7 +6,7 @@ import io.quorate.result.OperationResult;
 import io.quorate.topic.TopicStep;
 
 /**
- * The result of one step.
+ * The result of applying one {@link TopicStep}.
  *
  * @param step the step
  * @param outcome the outcome
@@ -18,8 +18,8 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) impleme
         /** Applied, and the topic is usable. */
         DONE,
         /**
-         * Another client made the change first. If that client created a topic that differs from the plan, the detail says how, and the
-         * step is not a success.
+         * Another client made the change first. If that client created a topic that differs from the plan, {@code detail} describes the
+         * difference, and the step is not a success.
          */
         DONE_BY_ANOTHER,
         /** Applied, but the topic has no leader yet, or too few in-sync replicas to accept writes. */

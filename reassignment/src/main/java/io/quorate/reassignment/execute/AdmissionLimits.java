@@ -33,13 +33,14 @@ public final class AdmissionLimits {
     private final boolean oneTopicAtATime;
 
     /**
-     * The order of moves with the same priority. A partition has the highest priority if it has a replica on a lost broker and its ISR is
-     * at or below {@code min.insync.replicas}. A partition that is under-replicated without having lost a broker has the lowest priority.
+     * The order in which a run starts equally urgent moves. More urgent moves start first. A move is most urgent if its partition has a
+     * replica on a lost broker and its ISR is at or below {@code min.insync.replicas}. A move is least urgent if its partition is
+     * under-replicated but has not lost a broker.
      */
     public enum Order {
-        /** Small partitions first, so that many finish early. */
+        /** Small partitions move first, so that many moves finish early. */
         SMALL_FIRST,
-        /** Large partitions first, so that the last copies are small and finish close together. */
+        /** Large partitions move first, so that the last copies are small and finish close together. */
         LARGE_FIRST
     }
 
@@ -99,13 +100,14 @@ public final class AdmissionLimits {
         private Builder() {}
 
         /**
-         * Sets how many replicas are copied to one broker at a time, however small they are. If not set, the limit is 20, and replicas
-         * below 64 MiB are weighted by size. For example, a replica of 32 MiB uses half of one of the 20 slots. Replicas of up to 1 MiB use
-         * no slot, because they need only one fetch. A throttled run has a {@linkplain AdmissionLimits lower default} for large replicas.
+         * Sets how many replicas are copied at the same time to any one broker. If you set this limit, every replica counts as one,
+         * regardless of its size. If not set, the limit is 20, and replicas below 64 MiB are weighted by size. For example, a replica of 32
+         * MiB counts as half a replica. Replicas of up to 1 MiB are not counted, because they need only one fetch. A throttled run has a
+         * {@linkplain AdmissionLimits lower default} for large replicas.
          *
-         * @param replicas 1 or more
+         * @param replicas the maximum number of replicas; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is less than 1
+         * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder replicasIntoBroker(int replicas) {
             this.countsSmall = true;
@@ -114,12 +116,13 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many replicas are copied from one broker, the leader, at a time, however small they are. If not set, the limit is 20,
-         * and small replicas are weighted as described for {@link #replicasIntoBroker}.
+         * Sets how many replicas are copied at the same time from any one broker, which sends them as the partition leader. If you set this
+         * limit, every replica counts as one, regardless of its size. If not set, the limit is 20, and small replicas are weighted as
+         * described for {@link #replicasIntoBroker}.
          *
-         * @param replicas 1 or more
+         * @param replicas the maximum number of replicas; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is less than 1
+         * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder replicasOutOfBroker(int replicas) {
             this.countsSmall = true;
@@ -128,12 +131,13 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many partitions of the whole cluster are reassigned at a time, however small they are. If not set, the limit is 2,000
-         * partitions, of which 500 may be larger than 1 MiB. Batching many small partitions saves work for the brokers and the controller.
+         * Sets how many partitions in the whole cluster are reassigned at a time. If you set this limit, it applies to partitions of any
+         * size. If not set, the limit is 2,000 partitions, of which 500 may be larger than 1 MiB. Batching many small partitions saves work
+         * for the brokers and the controller.
          *
-         * @param partitions 1 or more
+         * @param partitions the maximum number of partitions; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is less than 1
+         * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder partitionsInFlight(int partitions) {
             this.partitionsInFlight = positive("partitionsInFlight", partitions);
@@ -145,9 +149,9 @@ public final class AdmissionLimits {
         /**
          * Limits the bytes in flight to one broker. A single partition may exceed the limit. If not set, bytes are not limited.
          *
-         * @param bytes 1 or more
+         * @param bytes the maximum number of bytes; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is less than 1
+         * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder bytesIntoBroker(long bytes) {
             if (bytes < 1) {
@@ -159,12 +163,12 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many reassignments are started in a second, for partitions so small that the concurrency limits do not slow them down.
-         * If not set, 1,000.
+         * Sets how many reassignments may start per second. This limit matters for very small partitions, which move so quickly that the
+         * concurrency limits do not slow them down. The default is 1,000.
          *
-         * @param starts 1 or more
+         * @param starts the maximum number of reassignments per second; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is less than 1
+         * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder startsPerSecond(int starts) {
             this.startsPerSecond = positive("startsPerSecond", starts);
@@ -184,7 +188,7 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets the order of moves. If not set, {@link Order#SMALL_FIRST}.
+         * Sets the order of moves. The default is {@link Order#SMALL_FIRST}.
          *
          * @param first the order
          * @return this builder

@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a run ended.
+ * The result of a {@link DurabilityExecutor} run.
  *
- * @param outcome how it ended
+ * @param outcome how the run ended
  * @param checklist the checks of the cluster against the policy after the run; empty if the cluster could not be read
  * @param failure why it failed; empty unless the outcome is {@link Outcome#FAILED}
  * @param took how long it took
@@ -28,17 +28,17 @@ public record DurabilityResult(
         implements OperationResult {
     /** How a run ended. */
     public enum Outcome {
-        /** Every step was done. Whether the cluster meets the policy is in the checklist. */
+        /** Every step was done. The checklist shows whether the cluster now meets the policy. */
         COMPLETED,
         /** The run was cancelled: moves in flight were reverted, completed steps are kept, and the cluster is consistent. */
         CANCELLED,
-        /** The handle was closed: the reassignments in flight continue in Kafka. */
+        /** The caller closed the run's handle before the run finished. The reassignments in flight continue in Kafka. */
         DETACHED,
         /** The run stopped because of an error; moves in flight were cancelled where possible. */
         FAILED
     }
 
-    /** {@return whether the run completed and the cluster meets every line of the checklist} */
+    /** {@return whether the run completed and the cluster passes every check in the checklist} */
     @Override
     public boolean isSuccess() {
         return outcome == Outcome.COMPLETED

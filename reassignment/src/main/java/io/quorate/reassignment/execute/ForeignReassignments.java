@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-/** What to do when another client is reassigning partitions of the plan. Its reassignments are never cancelled. */
+/** What to do when another client is reassigning partitions of the plan. That client's reassignments are never cancelled. */
 public enum ForeignReassignments {
     /** Wait until the other client's reassignments have ended, then check the partitions again. */
     WAIT,

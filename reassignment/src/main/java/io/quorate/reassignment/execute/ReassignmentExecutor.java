@@ -60,8 +60,9 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>A run is one execution of a plan. The run reads the cluster before each step, skips completed moves, and takes over moves that are
  * already in progress. If the process is killed, start the same plan again with the same
- * {@linkplain Builder#journal(ReassignmentJournal) journal}. One run at a time owns the journal of a cluster. Thread-safe; {@code Admin}
- * must stay open until the run has ended. Needs Kafka 2.4 (KIP-455).
+ * {@linkplain Builder#journal(ReassignmentJournal) journal}. One run at a time owns the journal of a cluster.
+ *
+ * <p>This class is thread-safe and needs Kafka 2.4 or later (KIP-455). The {@code Admin} client must stay open until the run has ended.
  *
  * <p>After the last move, a run verifies the goal of the plan. If the goal depends on other clients' reassignments, the run first waits for
  * them. The run then checks each of the following conditions that applies to the goal. A replica or partition is "in scope" if the plan's
@@ -73,13 +74,13 @@ import org.apache.kafka.common.KafkaException;
  *   <li>Every partition in scope has the requested replication factor, replicas, leader or log dir.
  *   <li>If the plan relies on reassignments that were already in progress during planning, those reassignments have finished.
  *   <li>After {@code RepairRacks} or {@code RepairLogDirs}, no partition still needs the repair.
- *   <li>After {@code RelieveBrokers} or {@code RelieveDisks}, usage exceeds the goal's limit by at most the request's
- *       {@code byteTolerance}.
+ *   <li>After {@code RelieveBrokers} or {@code RelieveDisks}, the bytes stored on each broker or disk are within the goal's limit. The
+ *       request's {@code byteTolerance} adds a margin to that limit.
  *   <li>If the goal is to balance or repair the replica placement, no other client has reverted a finished move.
  * </ul>
  *
- * <p>The check ignores deleted topics. It also ignores leaders and replica order, unless the goal specifies them. It does not measure the
- * balance again, so a new plan may still have moves.
+ * <p>The verification ignores deleted topics. It also ignores leaders and replica order, unless the goal specifies them. It does not
+ * measure the balance again, so a new plan may still have moves.
  *
  * <p>After changing a throttle rate or {@code cordoned.log.dirs}, a run waits up to 10 s for the broker to report the new value. If the
  * wait times out, the run continues and adds a warning to {@link ReassignmentResult#facts()}. In that case, check the broker's config
@@ -89,7 +90,7 @@ import org.apache.kafka.common.KafkaException;
  * <p>Kafka loses the leader epochs when the leader of an empty partition moves to another log dir (KAFKA-15608), so followers cannot fetch
  * until the next record is written. As a workaround, a run hands the leadership to a follower and back. This handover is impossible if no
  * follower is in sync, the partition is being reassigned, or Kafka refuses the request. The run then still completes, and its result lists
- * the partition. A process that is killed during the handover can leave the replicas in another order.
+ * the partition. A process that is killed during the handover can leave the replicas in a different order.
  *
  * <p>If the journal has an unfinished run of another plan, the new run ends the earlier run, which can then never be resumed. The new run
  * takes over the ongoing reassignments that its own plan needs, and cancels the earlier run's other reassignments. To avoid these
@@ -188,11 +189,12 @@ public final class ReassignmentExecutor {
     /**
      * Starts a plan on a new thread, or resumes a run of the same plan that was interrupted. The run changes replicas and leaders, sets
      * throttle configs temporarily, and cordons the brokers that it empties. If the journal has an unfinished run of another plan, the new
-     * run takes over the reassignments that it needs. It cancels the earlier run's other reassignments, and lists them in its result. This
-     * method always uses the throttle and time window of this executor. To keep the settings of the interrupted run, use {@link #resume()}.
+     * run takes over the ongoing reassignments that its own plan needs. It cancels the earlier run's other reassignments, and lists them in
+     * its result. This method always uses the throttle and time window of this executor. To keep the settings of the interrupted run, use
+     * {@link #resume()}.
      *
      * @param plan the plan to execute
-     * @return the handle
+     * @return a handle for monitoring and controlling the run
      * @throws PlanRejectedException if the plan has problems, a receiving broker is offline, or a receiving broker's retention or cleanup
      *     policy would delete existing records. Also thrown if another client's reassignments conflict with the plan under
      *     {@link ForeignReassignments#REFUSE}, or if the principal is not authorized to describe the topics needed to verify the goal
@@ -228,7 +230,7 @@ public final class ReassignmentExecutor {
     }
 
     /**
-     * Resumes the unfinished run from the journal alone; see {@link io.quorate.reassignment.Reassignments#resume()}.
+     * Resumes the unfinished run using the plan that is stored in the journal. See {@link io.quorate.reassignment.Reassignments#resume()}.
      *
      * @return the run; empty if there is none
      */
@@ -295,8 +297,8 @@ public final class ReassignmentExecutor {
      * and stopped. Does nothing if it is already unregistered. Needs KRaft.
      *
      * @param broker its node id
-     * @throws OperationHaltedException if the broker is running or hosts replicas, the principal might not see all topics, or Kafka refused
-     *     the request. Nothing was changed
+     * @throws OperationHaltedException if the broker is running or hosts replicas, the principal might not be authorized to describe all
+     *     topics, or Kafka refused the request. Nothing was changed
      * @throws io.quorate.claim.ClaimException if another tool has locked the broker, or the locks cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
@@ -455,7 +457,7 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the journal that lets another process resume a run. If not set, it is kept in memory and lost in a crash.
+         * Sets the journal that lets another process resume a run. If not set, the journal is kept in memory and is lost in a crash.
          *
          * @param records the journal
          * @return this builder
@@ -466,7 +468,7 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the clock. If not set, {@link Time#system()}.
+         * Sets the clock. The default is {@link Time#system()}.
          *
          * @param clock the clock
          * @return this builder
@@ -477,7 +479,7 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how much is copied at the same time. If not set, {@link AdmissionLimits#defaults()}.
+         * Sets how much data is copied at the same time. The default is {@link AdmissionLimits#defaults()}.
          *
          * @param most the limits
          * @return this builder
@@ -488,10 +490,10 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how much each broker may send and receive for the moves. If not set, nothing is throttled.
+         * Sets the rate at which each broker may send and receive data for the moves. If not set, nothing is throttled.
          *
-         * @param rate above the write rate of the moving partitions times their replication factor, because traffic to in-sync followers
-         *     also uses up the leader's throttle
+         * @param rate the throttle rate. It must be higher than the write rate of the moving partitions multiplied by their replication
+         *     factor, because traffic to in-sync followers also uses up the leader's throttle
          * @return this builder
          */
         public Builder throttle(DataRate rate) {
@@ -500,7 +502,7 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the hours in which replicas may move. If not set, all day.
+         * Sets the hours in which replicas may move. By default, replicas may move at any time.
          *
          * @param hours the allowed hours. Outside these hours, a run starts no move, and throttles its moves in progress even if
          *     {@link #throttle(DataRate)} was not called
@@ -512,8 +514,8 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the lowest throttle that is accepted: a {@linkplain #throttle throttle} that is too low never lets a replica catch up. If
-         * not set, 1 MB/s.
+         * Sets the lowest {@linkplain #throttle throttle} that the executor accepts. This minimum exists because a replica never catches up
+         * if the throttle is too low. The default is 1 MB/s.
          *
          * @param rate the minimum throttle
          * @return this builder
@@ -524,13 +526,14 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the interval between polls of the cluster. If not set, 500 ms. The run polls sooner when moves finish. It waits up to four
-         * intervals if brokers answer slowly and all moves have started. The run reads the copied bytes and free disk space every 2 s. Once
-         * all moves have started, these reads can be up to 20 s apart on brokers with many replicas and ample free space.
+         * Sets the interval between polls of the cluster. The default is 500 ms. The run polls sooner when moves finish. If all moves have
+         * started and brokers respond slowly, polls can be up to four intervals apart. The run reads the number of copied bytes and the
+         * free disk space every 2 s. Once all moves have started, these reads can be up to 20 s apart on brokers with many replicas and
+         * ample free space.
          *
-         * @param interval positive
+         * @param interval the poll interval; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not positive
+         * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder pollInterval(Duration interval) {
             this.pollInterval = Durations.positive("pollInterval", interval);
@@ -540,16 +543,16 @@ public final class ReassignmentExecutor {
         /**
          * Sets how long a run may make no progress before it fails and cancels the stalled moves. The timeout does not advance while the
          * run is paused, or while it waits for its time window, a broker restart, a healthy cluster or other reassignments. A move is not
-         * cancelled while its new replica still grows, even if the replica {@linkplain #stallWarningAfter falls behind} its producers. If
-         * not set, 10 minutes.
+         * cancelled while its new replica still grows, even if the replica {@linkplain #stallWarningAfter falls behind} its producers. The
+         * default is 10 minutes.
          *
-         * <p>The run does not cancel copies that it cannot observe, for example because it has lost its connection. It waits up to six
-         * times this timeout to observe them again. After that, the run fails, and leaves the copies and their throttle in place for
+         * <p>The run does not cancel moves whose progress it cannot observe, for example because it has lost its connection. It waits up to
+         * six times this timeout to observe them again. After that, the run fails, and leaves the moves and their throttle in place for
          * {@link ReassignmentExecutor#resume()}.
          *
-         * @param timeout positive
+         * @param timeout the stall timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not positive
+         * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder stallTimeout(Duration timeout) {
             this.stallTimeout = Durations.positive("stallTimeout", timeout);
@@ -557,16 +560,16 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a new replica may fail to reduce its lag before listeners get a {@code Stalled} event. If not set, 1 minute.
+         * Sets how long a new replica may fail to reduce its lag before listeners get a {@code Stalled} event. The default is 1 minute.
          *
          * <p>If producers write faster than a replica is copied, listeners also get a {@code Holding} event, which explains the delay. This
          * event is sent after 15 s at the earliest, and then every minute. If the throttle is too low, the event recommends a rate that is
-         * enough for all copies on the same brokers. Listeners also get a {@code Holding} event if anything else, such as a move between
-         * log dirs, makes no progress for the time set here.
+         * enough for all moves on the same brokers. Listeners also get a {@code Holding} event if anything else, such as a move between log
+         * dirs, makes no progress for the time set here.
          *
-         * @param time positive
+         * @param time the time without progress; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not positive
+         * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder stallWarningAfter(Duration time) {
             this.stalledAfter = Durations.positive("stallWarningAfter", time);
@@ -574,9 +577,9 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a copy may fail to reduce its lag before listeners are notified.
+         * Sets how long a new replica may fail to reduce its lag before listeners are notified.
          *
-         * @param time positive
+         * @param time the time without progress; must be positive
          * @return this builder
          * @deprecated use {@link #stallWarningAfter}
          */
@@ -586,15 +589,15 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a broker may be offline before copies to it are cancelled and redirected. If not set, 30 s. The run extends this
-         * time by one second for each copied MB that a cancellation would discard, up to 30 minutes. The time is not extended if the broker
-         * is receiving a partition whose ISR has shrunk to {@code min.insync.replicas}. A copy is redirected to another broker only if the
-         * new placement satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the offline broker until the
-         * {@linkplain #stallTimeout stall timeout}.
+         * Sets how long a broker may be offline before the moves to that broker are cancelled and redirected. The default is 30 s. The run
+         * extends this time by one second for each copied MB that a cancellation would discard, up to 30 minutes. The time is not extended
+         * if the broker is receiving a partition whose ISR has shrunk to {@code min.insync.replicas}. A move is redirected to another
+         * broker only if the new placement satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the
+         * offline broker until the {@linkplain #stallTimeout stall timeout}.
          *
-         * @param grace positive
+         * @param grace the grace period; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not positive
+         * @throws IllegalArgumentException if the duration is not positive
          */
         public Builder brokerGrace(Duration grace) {
             this.brokerGrace = Durations.positive("brokerGrace", grace);
@@ -602,7 +605,7 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets what to do when another client reassigns partitions of the plan. If not set, {@link ForeignReassignments#WAIT}.
+         * Sets what to do when another client reassigns partitions of the plan. The default is {@link ForeignReassignments#WAIT}.
          *
          * @param policy what to do
          * @return this builder
@@ -613,9 +616,8 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Returns the executor.
+         * {@return the executor}
          *
-         * @return the executor
          * @throws IllegalArgumentException if the throttle is below {@link #lowestThrottle}
          */
         public ReassignmentExecutor build() {

@@ -38,8 +38,8 @@ import org.apache.kafka.common.TopicPartition;
  * rates.limitations().forEach(System.out::println);
  * }</pre>
  *
- * <p>Needs Kafka 2.4, {@code DESCRIBE} on the cluster and on all topics and groups, and {@code DESCRIBE_CONFIGS} on all topics.
- * Thread-safe.
+ * <p>This class is thread-safe and needs Kafka 2.4 or later. The principal needs {@code DESCRIBE} on the cluster and on all topics and
+ * groups, and {@code DESCRIBE_CONFIGS} on all topics.
  */
 public final class TrafficSampler {
     /** Enough for a median that ignores the intervals with deletions. */
@@ -61,7 +61,7 @@ public final class TrafficSampler {
     }
 
     /**
-     * Returns the sampler of a cluster.
+     * Returns a sampler for a cluster.
      *
      * @param quorate the cluster
      * @return the sampler
@@ -71,14 +71,14 @@ public final class TrafficSampler {
     }
 
     /**
-     * Polls the cluster for a while, up to 61 times, and returns the mean rates. Changes nothing. Blocks for the duration, or longer if
-     * brokers are slow to respond.
+     * Polls the cluster up to 61 times over the given duration, and returns the mean rates. Changes nothing. Blocks for the duration, or
+     * longer if brokers are slow to respond.
      *
      * <p>A call that fails or is denied does not end the sample, but is named in {@link TrafficRates#limitations()}. A partition that could
      * not be measured has no entry, so a {@code bytesIn} of 0 always means that the partition received nothing.
      *
-     * @param duration should span several commits of every consumer group; a minute suits Kafka's defaults
-     * @return the rates of the partitions that exist at the end
+     * @param duration how long to sample. It should span several commits of every consumer group; a minute suits Kafka's defaults
+     * @return the rates of the partitions that exist at the end of the sample
      * @throws IllegalArgumentException if the duration is not positive
      * @throws ClusterObservationException if no broker answers at the start
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted

@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param partition the partition
  * @param from the replicas before the move, with the preferred leader first. A rollback restores this list in the same order
- * @param to the replicas after, the preferred leader first
+ * @param to the replicas after the move, with the preferred leader first
  */
 public record PartitionMove(TopicPartition partition, List<Integer> from, List<Integer> to) {
     /**

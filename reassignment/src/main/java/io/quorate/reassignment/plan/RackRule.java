@@ -8,7 +8,7 @@ package io.quorate.reassignment.plan;
 public enum RackRule {
     /** If there are several racks, a plan that leaves two replicas of a partition in one rack is refused. */
     STRICT,
-    /** Partitions are spread as evenly as possible, and the plan warns of those that cannot be spread. */
+    /** Partitions are spread as evenly as possible, and the plan warns about the partitions that cannot be spread evenly. */
     BEST_EFFORT,
     /** Racks do not matter. */
     IGNORE

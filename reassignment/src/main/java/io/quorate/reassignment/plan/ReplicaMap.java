@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The placement of replicas on brokers: the planner's model of a cluster, in compact arrays.
  *
- * <p>Partitions are numbered consecutively, topic by topic. Each replica has a slot, which is a position in one array. The replicas of a
- * partition have consecutive slots, with the preferred leader first. A slot holds the index of a broker. A million partitions of three
- * replicas take about 40 MB, with no object per partition.
+ * <p>Each partition has a cluster-wide index; the indexes are assigned consecutively, topic by topic. Each replica has a slot, which is a
+ * position in one array. The replicas of a partition have consecutive slots, with the preferred leader first. A slot holds the index of a
+ * broker. A map of one million partitions with replication factor 3 takes about 40 MB, and has no object per partition.
  *
  * <p>Immutable.
  */
 public final class ReplicaMap {
-    /** The size of a partition that was not read. */
+    /** The value that {@link #size} returns if the size of a partition was not read. */
     public static final long UNKNOWN_SIZE = -1;
 
     static final byte FAILED_LOG_DIR = -1;
@@ -41,10 +41,10 @@ public final class ReplicaMap {
      * A topic.
      *
      * @param name its name
-     * @param id its id; {@link Uuid#ZERO_UUID} where it is not known
-     * @param firstPartition the index of the topic's partition 0 among the partitions of all topics
+     * @param id its id; {@link Uuid#ZERO_UUID} if it is not known
+     * @param firstPartition the cluster-wide index of the topic's partition 0
      * @param partitionCount how many partitions it has
-     * @param minInSyncReplicas its {@code min.insync.replicas}, or 0 where it is not known
+     * @param minInSyncReplicas its {@code min.insync.replicas}, or 0 if it is not known
      */
     public record Topic(String name, Uuid id, int firstPartition, int partitionCount, int minInSyncReplicas) {}
 
@@ -80,9 +80,9 @@ public final class ReplicaMap {
     }
 
     /**
-     * Returns a builder of a cluster without topics.
+     * Returns a builder for a map that initially has no topics.
      *
-     * @param brokers its brokers
+     * @param brokers the brokers of the cluster
      * @return the builder
      */
     public static ReplicaMapBuilder builder(List<PlacementBroker> brokers) {
@@ -90,9 +90,10 @@ public final class ReplicaMap {
     }
 
     /**
-     * Converts an observed state for the planner. A fenced broker counts as offline. A broker receives no replicas if all its log dirs are
-     * cordoned or have failed, or if the request for its log dirs failed. A partition that is being reassigned is recorded with its target
-     * replicas. {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks whether the state suffices for a request.
+     * Converts an observed cluster state into a map for the planner. A fenced broker counts as offline. A broker receives no replicas if
+     * all its log dirs are cordoned or have failed, or if the request for its log dirs failed. A partition that is being reassigned is
+     * recorded with its target replicas. {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks whether the state
+     * suffices for a request.
      *
      * @param state the observed state
      * @return the map
@@ -111,7 +112,7 @@ public final class ReplicaMap {
      * Finds a broker.
      *
      * @param nodeId its node id
-     * @return its index, or a negative number if there is none
+     * @return the broker's index in {@link #brokers()}, or a negative number if there is no such broker
      */
     public int brokerIndex(int nodeId) {
         int low = 0;
@@ -136,12 +137,12 @@ public final class ReplicaMap {
         return topics;
     }
 
-    /** {@return how many partitions there are; 0 or more} */
+    /** {@return the total number of partitions, which may be 0} */
     public int partitionCount() {
         return topicOf.length;
     }
 
-    /** {@return how many replicas there are; 0 or more} */
+    /** {@return the total number of replicas, which may be 0} */
     public int slotCount() {
         return slots.length;
     }
@@ -149,7 +150,7 @@ public final class ReplicaMap {
     /**
      * Returns the topic of a partition.
      *
-     * @param partition its number among all partitions
+     * @param partition the cluster-wide index of the partition
      * @return the topic's index in {@link #topics()}
      */
     public int topicOf(int partition) {
@@ -159,8 +160,8 @@ public final class ReplicaMap {
     /**
      * Returns the name of a partition.
      *
-     * @param partition its number among all partitions
-     * @return topic and number
+     * @param partition the cluster-wide index of the partition
+     * @return the topic name and the partition number within that topic
      */
     public TopicPartition name(int partition) {
         Topic topic = topics.get(topicOf[partition]);
@@ -168,9 +169,9 @@ public final class ReplicaMap {
     }
 
     /**
-     * Returns where the replicas of a partition begin.
+     * Returns the slot of a partition's first replica.
      *
-     * @param partition its number among all partitions, or {@link #partitionCount()} for the end
+     * @param partition the cluster-wide index of the partition, or {@link #partitionCount()} to get the position after the last slot
      * @return its first slot
      */
     public int firstSlot(int partition) {
@@ -180,8 +181,8 @@ public final class ReplicaMap {
     /**
      * Returns how many replicas a partition has.
      *
-     * @param partition its number among all partitions
-     * @return 1 or more
+     * @param partition the cluster-wide index of the partition
+     * @return the number of replicas, which is at least 1
      */
     public int replicationFactor(int partition) {
         return firstSlot[partition + 1] - firstSlot[partition];
@@ -211,17 +212,17 @@ public final class ReplicaMap {
      * Returns the log dir of a replica.
      *
      * @param slot the slot
-     * @return its index in {@link PlacementBroker#logDirs()} of its broker, or -1 where that is not known
+     * @return the index of the log dir in the broker's {@link PlacementBroker#logDirs()}, or -1 if the log dir is not known
      */
     public int logDirAt(int slot) {
         return logDirs == null ? -1 : Math.max(-1, logDirs[slot] - 1);
     }
 
     /**
-     * Returns whether a replica is offline because its log dir has failed, while its broker runs.
+     * Returns whether a replica is offline because its log dir has failed, although its broker is running.
      *
      * @param slot the slot
-     * @return {@code true} if it is
+     * @return {@code true} if the replica is in a failed log dir
      */
     public boolean isInFailedLogDir(int slot) {
         return logDirs != null && logDirs[slot] == FAILED_LOG_DIR;
@@ -230,8 +231,8 @@ public final class ReplicaMap {
     /**
      * Returns the size of a partition.
      *
-     * @param partition its number among all partitions
-     * @return the bytes of its largest replica, or {@link #UNKNOWN_SIZE}
+     * @param partition the cluster-wide index of the partition
+     * @return the size in bytes of its largest replica, or {@link #UNKNOWN_SIZE}
      */
     public long size(int partition) {
         return sizes[partition];
@@ -240,8 +241,8 @@ public final class ReplicaMap {
     /**
      * Returns the replicas of a partition.
      *
-     * @param partition its number among all partitions
-     * @return node ids, the preferred leader first; a new list
+     * @param partition the cluster-wide index of the partition
+     * @return a new list of node ids, with the preferred leader first
      */
     public List<Integer> replicas(int partition) {
         List<Integer> nodes = new ArrayList<>(replicationFactor(partition));

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/** Something that happened while a reassignment plan was run. */
+/** Something that happened while a reassignment plan was being executed. */
 public sealed interface ReassignmentEvent {
     /** {@return the event as human-readable text} */
     String describe();
@@ -87,8 +87,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * The run is delayed. Either moves cannot be started, the run makes no progress, or a copy is slower than the partition's producers.
-     * The event is sent when the reasons change, and every minute while a copy falls behind.
+     * The run is delayed because moves cannot be started, no progress is being made, or producers write faster than a replica is copied.
+     * The event is sent when the reasons change, and every minute while a new replica falls behind.
      *
      * @param reasons a sentence for each reason; empty when the run is no longer held up
      */
@@ -105,8 +105,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A broker that was to receive replicas is offline, or their log dir has failed. The moves to that broker were cancelled. They are
-     * redirected to other brokers if the plan allows it; otherwise they wait for the broker.
+     * A broker that was to receive replicas is offline, or the log dir for those replicas has failed. The moves to that broker were
+     * cancelled. They are redirected to other brokers if the plan allows it; otherwise they wait for the broker.
      *
      * @param broker its node id
      * @param cancelled the partitions that were being copied to it

@@ -9,14 +9,15 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal, public only for another package of Quorate: the senders and receivers of a current or upcoming partition copy.
+ * The brokers that send and receive data in a current or upcoming partition move. This type is internal; it is public only because another
+ * Quorate package uses it.
  *
  * @param partition the partition
- * @param sources the brokers that already host the partition. Any of them may be the leader during the copy
- * @param adding the brokers that receive a new replica
+ * @param sources the senders, which already host the partition. Any of them may be the leader during the copy
+ * @param adding the receivers, each of which gets a new replica
  */
 public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<Integer> adding) {
-    /** Copies the sets, and removes the sources from the receivers. */
+    /** Copies the sets, and removes the senders from the receivers. */
     public InFlightMove {
         sources = Set.copyOf(sources);
         Set<Integer> receivers = new TreeSet<>(adding);
@@ -38,7 +39,7 @@ public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<I
      * Returns the move of a partition that is being reassigned.
      *
      * @param ongoing its reassignment
-     * @return its senders, which are all its replicas but the new ones, and its receivers
+     * @return the move, in which the new replicas are the receivers and all other replicas are the senders
      */
     public static InFlightMove of(OngoingReassignment ongoing) {
         return new InFlightMove(ongoing.partition(), sources(ongoing), Set.copyOf(ongoing.adding()));

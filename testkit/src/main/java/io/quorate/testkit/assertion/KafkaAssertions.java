@@ -10,8 +10,8 @@ import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * AssertJ's {@code assertThat} for clusters and workloads, and {@code send} for test input. Assertions about a cluster poll until they
- * pass, for up to 30 seconds by default.
+ * Provides AssertJ {@code assertThat} methods for clusters and workloads, and {@code send} methods that produce test records. Assertions
+ * about a cluster poll until they pass, for up to 30 seconds by default.
  *
  * <pre>{@code
  * assertThat(cluster).group("billing").isAssigned("orders");
@@ -88,8 +88,8 @@ public final class KafkaAssertions extends Assertions {
     }
 
     /**
-     * Sends a record with {@code acks=all}, and waits up to 60 seconds for its acknowledgement. It never creates the topic. Each
-     * call uses a new producer, so for many records use an injected {@code Producer}.
+     * Sends a record with {@code acks=all}, and waits up to 60 seconds for its acknowledgement. This method never creates the topic. Each
+     * call uses a new producer. To send many records, use a {@code Producer} that is injected into the test.
      *
      * @param cluster the cluster
      * @param record a record whose key and value have built-in serializers, such as {@code String}, {@code byte[]} or {@code Long}

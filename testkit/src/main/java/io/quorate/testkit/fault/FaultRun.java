@@ -22,7 +22,7 @@ public record FaultRun(long seed, Duration took, List<Done> steps) {
      *
      * @param step the planned step
      * @param begun when the fault was injected, relative to the start of the run
-     * @param undone when it was undone
+     * @param undone when the fault was undone, relative to the start of the run
      */
     public record Done(FaultStep step, Duration begun, Duration undone) {}
 }

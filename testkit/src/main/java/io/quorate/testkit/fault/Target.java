@@ -4,7 +4,7 @@ package io.quorate.testkit.fault;
 import io.quorate.testkit.cluster.TestCluster;
 import org.apache.kafka.common.TopicPartition;
 
-/** Selects the node that a fault affects. It is resolved when the fault is injected. */
+/** Selects the node that a fault affects. The target is resolved to a node when the fault is injected. */
 @FunctionalInterface
 public interface Target {
     /**
@@ -17,50 +17,49 @@ public interface Target {
     int nodeId(TestCluster cluster);
 
     /**
-     * Returns a node by its id.
+     * Returns a target that selects the node with the given id.
      *
      * @param nodeId the id
-     * @return that node
+     * @return the target
      */
     static Target node(int nodeId) {
         return cluster -> cluster.node(nodeId).nodeId();
     }
 
     /**
-     * Returns the active controller: the leader of the metadata quorum, or the broker that ZooKeeper elected.
-     *
-     * @return whichever node has this role
+     * {@return a target that selects the active controller} This is the leader of the metadata quorum or, in ZooKeeper mode, the broker
+     * that was elected as the controller.
      */
     static Target activeController() {
         return cluster -> new Roles(cluster).activeController();
     }
 
     /**
-     * Returns the leader of a partition.
+     * Returns a target that selects the current leader of a partition.
      *
      * @param partition a partition
-     * @return whichever broker leads it
+     * @return the target
      */
     static Target leaderOf(TopicPartition partition) {
         return cluster -> new Roles(cluster).leaderOf(partition);
     }
 
     /**
-     * Returns the leader of a partition.
+     * Returns a target that selects the current leader of a partition.
      *
      * @param topic a topic
      * @param partition the number of one of its partitions
-     * @return whichever broker leads it
+     * @return the target
      */
     static Target leaderOf(String topic, int partition) {
         return leaderOf(new TopicPartition(topic, partition));
     }
 
     /**
-     * Returns the coordinator of a consumer group.
+     * Returns a target that selects the current coordinator of a consumer group.
      *
-     * @param groupId a group that has been used
-     * @return whichever broker coordinates it
+     * @param groupId the id of a group that a client has already used
+     * @return the target
      */
     static Target coordinatorOf(String groupId) {
         return cluster -> new Roles(cluster).coordinatorOf(groupId);

@@ -51,7 +51,8 @@ public final class ProducerSpec {
     }
 
     /**
-     * Returns a producer with custom settings, for example {@code acks=1}. It is transactional if they include a {@code transactional.id}.
+     * Returns a producer with custom settings, for example {@code acks=1}. The producer is transactional if the settings include a
+     * {@code transactional.id}.
      *
      * @param name the producer's name in the report; unique within the workload
      * @param settings the producer configs. By default, {@code max.block.ms} is 5 seconds and {@code transaction.timeout.ms} is 20 seconds,
@@ -92,7 +93,7 @@ public final class ProducerSpec {
     /**
      * Returns a copy that deliberately aborts some of its transactions.
      *
-     * @param transactions n to abort every nth transaction, or 0 to abort none
+     * @param transactions how often to abort; for example, 10 aborts every tenth transaction, and 0 aborts none
      * @return the changed producer
      * @throws IllegalArgumentException if the value is negative
      */

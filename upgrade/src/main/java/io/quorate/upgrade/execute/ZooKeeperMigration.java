@@ -38,15 +38,15 @@ import org.apache.kafka.clients.admin.Admin;
  * <ol>
  *   <li>{@link #plan} observes the cluster, and changes nothing.
  *   <li>{@link #start} starts the controllers, and restarts each broker twice. The KRaft controller is then active and still writes all
- *       metadata to ZooKeeper, so this part can be rolled back.
+ *       metadata to ZooKeeper, so the migration can still be rolled back.
  *   <li>{@link #finalizeMigration} stops using ZooKeeper, and cannot be rolled back.
  * <li>{@link #rollBack} returns to ZooKeeper from any phase before finalization.
  * </ol>
  *
  * <p>{@link #upgradeAndFinalize} runs all steps, including the upgrades before and after the migration, in one call.
  *
- * <p>Each step is chosen from the state that the nodes report. So a migration that was started with another tool can be continued, and
- * after a crash the same call resumes it. If ZooKeeper or the controllers belong to another cluster, the run ends as
+ * <p>Each step is chosen from the state that the nodes report. You can therefore continue a migration that was started with another tool.
+ * After a crash, repeat the same call to resume the migration. If ZooKeeper or the controllers belong to another cluster, the run ends as
  * {@link Outcome#BLOCKED} before it changes anything. Thread-safe.
  */
 public final class ZooKeeperMigration {
@@ -71,8 +71,8 @@ public final class ZooKeeperMigration {
     /**
      * Returns a migration.
      *
-     * @param coordinator runs the migration; its lifecycle must also be able to manage the new controllers
-     * @param observer observes the cluster, with the same lifecycle
+     * @param coordinator runs the migration; its {@code BrokerLifecycle} must also be able to manage the new controllers
+     * @param observer observes the cluster, using the same {@code BrokerLifecycle} as the coordinator
      * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
      * @param zooKeeper how to reach ZooKeeper
      * @return the migration
@@ -97,9 +97,9 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Starts or resumes the part that can be rolled back. This part ends when every broker is in KRaft mode. At that point, the controllers
-     * still write all metadata to ZooKeeper. The run checks the nodes' releases and settings again, and configures the controllers from the
-     * brokers' current settings.
+     * Starts or resumes the part of the migration that can be rolled back. This part ends when every broker is in KRaft mode. At that
+     * point, the controllers still write all metadata to ZooKeeper. The run checks the nodes' releases and settings again, and configures
+     * the controllers from the brokers' current settings.
      *
      * @param plan the plan to run. After a crash, pass the same plan or a new plan
      * @return the run, which continues in a background thread
@@ -111,8 +111,8 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Starts or resumes the part that cannot be rolled back: the controllers restart without ZooKeeper. Before each controller restarts,
-     * every broker must report KRaft mode.
+     * Starts or resumes the part of the migration that cannot be rolled back: the controllers restart without ZooKeeper. Before each
+     * controller restarts, every broker must report KRaft mode.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
@@ -138,8 +138,8 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Resumes the start, finalization or rollback that the journal records as unfinished, using a new plan for this migration's request.
-     * This method never begins a new finalization.
+     * Resumes the unfinished run in the journal, whether it was begun by {@link #start}, {@link #finalizeMigration} or {@link #rollBack}.
+     * The run uses a new plan from {@link #plan}. This method never begins a new finalization.
      *
      * @return the run, with the same id; empty if there is none
      * @throws UpgradeRefusedException if the unfinished run does not belong to this migration
@@ -166,14 +166,14 @@ public final class ZooKeeperMigration {
      * @param target the release to upgrade to
      * @param proceed called before each part, with the plan of that part. If it returns {@code false}, this method returns without running
      *     the part. It is also called before a part is resumed, in which case the plan may show a node that is down
-     * @param timeout how long each run may take. Each part has two runs: its start and its finalization
+     * @param timeout how long each run may take. Each part has two runs: one that restarts the nodes, and one that finalizes the part
      * @return how each run ended, in order. The last outcome is {@link Outcome#FINISHED} unless that run was blocked. The list is empty if
      *     an earlier call has reached the target
      * @throws IllegalArgumentException if the target is older than Kafka 4.0
      * @throws UpgradeRefusedException if the next part cannot start; that part changed nothing
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      * @throws StillRunningException if a run exceeds the timeout; the run continues
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; a run continues
+     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; any run in progress continues
      */
     public List<UpgradeResult> upgradeAndFinalize(
             KafkaVersion target, Predicate<WayToKafka4> proceed, Duration timeout) {

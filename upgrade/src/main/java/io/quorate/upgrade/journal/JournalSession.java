@@ -8,11 +8,7 @@ import java.util.List;
  * write to the journal. Thread-safe.
  */
 public interface JournalSession extends AutoCloseable {
-    /**
-     * Returns the owner's fencing token.
-     *
-     * @return the token; at least 1, and higher than that of every previous owner
-     */
+    /** {@return the owner's fencing token, which is at least 1 and higher than the token of every previous owner} */
     long token();
 
     /**

@@ -38,7 +38,7 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     }
 
     /**
-     * Returns a change.
+     * Returns a change that sets and removes the given keys.
      *
      * @param set keys with their new values
      * @param unset the keys to remove
@@ -50,7 +50,7 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     }
 
     /**
-     * Returns a change of one key.
+     * Returns a change that sets one key.
      *
      * @param key the key
      * @param value its new value
@@ -76,9 +76,8 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
     }
 
     /**
-     * Returns a human-readable text. Passwords, keys and JAAS configs are shown as {@code [hidden]}.
-     *
-     * @return for example {@code set inter.broker.protocol.version=2.8}
+     * {@return the change as human-readable text, for example {@code set inter.broker.protocol.version=2.8}} Passwords, secret keys and
+     * JAAS configs are shown as {@code [hidden]}.
      */
     public String describe() {
         if (isEmpty()) {

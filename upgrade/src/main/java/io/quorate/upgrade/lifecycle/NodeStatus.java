@@ -9,11 +9,12 @@ import java.util.OptionalInt;
 /**
  * The state of a node's process and files, as seen from its host.
  *
- * @param nodeId {@code node.id}
- * @param state whether its process runs
+ * @param nodeId the node's {@code node.id}
+ * @param state whether its process is running
  * @param startId uniquely identifies this incarnation of the process, for example a process id with its start time, or a pod uid; present
  *     if the process is running
- * @param version the release that the process runs, or empty if unknown. For a stopped node, this is the release of the next start
+ * @param version the release that the process runs, or empty if unknown. For a stopped node, this is the release that is installed for the
+ *     next start
  * @param exitCode the exit code of the last process, if known
  * @param lastError the last fatal line of its log, if that is known
  */
@@ -43,7 +44,7 @@ public record NodeStatus(
     }
 
     /**
-     * Returns the status of a node whose process runs.
+     * Returns the status of a node whose process is running.
      *
      * @param nodeId the node id
      * @param startId the unique id of this incarnation of the process

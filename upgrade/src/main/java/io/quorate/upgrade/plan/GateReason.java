@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param kind the category of the reason
  * @param subject a partition like {@code orders-7}, a node like {@code node 3}, or the data that could not be read
- * @param saw the observed condition, with values
+ * @param saw the observed condition, including the actual values
  * @param remedy what to do about it
  */
 public record GateReason(Kind kind, String subject, String saw, String remedy) implements Finding {

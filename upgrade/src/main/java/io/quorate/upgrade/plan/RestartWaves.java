@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * rack order. The second pass starts with the most constrained brokers. Racks are only a hint: every wave is checked against the actual
  * replica assignment.
  *
- * @param waves broker ids, wave by wave, each in ascending order
+ * @param waves the waves; each wave is a list of broker ids in ascending order
  * @param count the number of waves and its lower bound
  */
 public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
@@ -39,7 +39,7 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
      * @param brokers the brokers to restart
      * @param policy the safety policy for stopping nodes
      * @param parallelism how many brokers may be down at the same time
-     * @return the waves; each broker is in exactly one
+     * @return the waves; each broker is in exactly one wave
      */
     public static RestartWaves of(
             ClusterState state, Set<Integer> brokers, RestartPolicy policy, Parallelism parallelism) {

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * The steps of an upgrade or a rolling restart, and whether they can be started. Immutable; planning changes nothing in the cluster.
  *
  * <p>A plan consists of {@linkplain Roll rolls}. Each roll is one rolling restart, and is divided into {@linkplain Wave waves} of nodes
- * that restart together. The {@linkplain NodeRole node roles} always restart in the planned order, but the order of the nodes within a role
- * may change. Before every stop, the run decides again which brokers restart together. The run also checks which controller is active,
- * because that controller restarts last.
+ * that restart together. Nodes are grouped by {@linkplain NodeRole role}. These groups always restart in the planned order, but the order
+ * of the nodes within a group may change. Before every stop, the run decides again which brokers restart together. The run also checks
+ * which controller is active, because that controller restarts last.
  */
 public final class UpgradePlan implements Plan {
     private final String clusterId;
@@ -74,10 +74,10 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns a builder of a plan.
+     * Returns a builder for a plan.
      *
-     * @param clusterId the cluster
-     * @param era ZooKeeper or KRaft
+     * @param clusterId the cluster id
+     * @param era whether the cluster uses ZooKeeper or KRaft
      * @param request the request to plan
      * @return the builder
      */
@@ -116,10 +116,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the feature levels to raise after the restarts, in order. The list is empty in ZooKeeper mode, for patch releases and for
-     * restarts.
-     *
-     * @return the steps
+     * {@return the steps that raise feature levels after the restarts, in order} The list is empty in ZooKeeper mode, for an upgrade to a
+     * patch release, and for a plain rolling restart.
      */
     public List<FinalizationStep> finalization() {
         return finalization;
@@ -135,7 +133,7 @@ public final class UpgradePlan implements Plan {
         return preflight;
     }
 
-    /** {@return the predicted and the minimum number of waves in one roll} */
+    /** {@return the predicted number of waves in one roll, and a lower bound for that number} */
     public RoundCount rounds() {
         return rounds;
     }
@@ -202,11 +200,7 @@ public final class UpgradePlan implements Plan {
         return new RestartGate(era, brokerIds(), request.policy());
     }
 
-    /**
-     * Returns whether the plan can be started.
-     *
-     * @return {@code true} if the preflight passed and there is something to do
-     */
+    /** {@return whether the plan can be started, which is the case if the preflight checks passed and there is something to do} */
     @Override
     public boolean isExecutable() {
         return preflight.isPassed() && path.isOpen() && !rolls.isEmpty();
@@ -219,10 +213,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and {@code text}. See
+     * {@return the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and {@code text}} See
      * {@code docs/json.md}. This form is for display; {@code UpgradePlanJson} writes a form that can be read back and started.
-     *
-     * @return the JSON
      */
     @Override
     public String toJson() {
@@ -303,7 +295,7 @@ public final class UpgradePlan implements Plan {
      * Returns the old values of the settings that this plan changes in the brokers' properties files. Only values that the brokers reported
      * are included.
      *
-     * @return the values, keyed by {@code NODE_ID/KEY}; a value is {@code not set} where the file lacks the key
+     * @return the values, keyed by {@code NODE_ID/KEY}; the value is the string {@code "not set"} if the file lacks the key
      */
     public Map<String, String> previousSettings() {
         return previousSettings;
@@ -312,9 +304,10 @@ public final class UpgradePlan implements Plan {
     /**
      * Returns the changes that the run makes to dynamic broker configs, in addition to changing the properties files.
      *
-     * <p>A pin is a dynamic {@code log.retention.ms} or {@code log.roll.ms} that specifies the same time as a broker's properties file. The
-     * pin would override a new time in the file, so the run changes the pin too. Brokers that share a cluster-wide pin may end up with
-     * different times in their files. In that case, the run sets a per-broker pin on each changed broker.
+     * <p>A <i>pin</i> is a dynamic {@code log.retention.ms} or {@code log.roll.ms} config whose value equals the duration that is
+     * configured in a broker's properties file. Dynamic configs override the file, so when the run changes the duration in the file, it
+     * changes the pin too. Brokers that share a cluster-wide pin may end up with different durations in their files. In that case, the run
+     * sets a per-broker pin on each changed broker.
      *
      * <p>The map is empty for a plan that was saved by an earlier Quorate release.
      *
@@ -346,10 +339,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns a key for comparing plans. The key covers the cluster, its nodes, the nodes chosen for restart, the target, config changes
-     * and feature levels. It omits the order of the nodes, which depends on the state of the cluster.
-     *
-     * @return the key, on one line
+     * {@return a single-line key for comparing plans} The key covers the cluster, its nodes, the nodes chosen for restart, the target,
+     * config changes and feature levels. It omits the order of the nodes, which depends on the state of the cluster.
      */
     public String identity() {
         List<String> parts = new ArrayList<>();
@@ -477,7 +468,7 @@ public final class UpgradePlan implements Plan {
         /**
          * Sets the dynamic configs to change. If not set, there are none.
          *
-         * @param value as in {@link UpgradePlan#pinChanges()}
+         * @param value the changes, in the format of {@link UpgradePlan#pinChanges()}
          * @return this builder
          */
         public Builder pinChanges(Map<String, String> value) {

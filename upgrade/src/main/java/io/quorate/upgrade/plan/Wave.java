@@ -26,7 +26,7 @@ public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {
     /**
      * Copies the steps.
      *
-     * @throws IllegalArgumentException if there is no node, a node of another role, or more than one canary
+     * @throws IllegalArgumentException if there are no steps, a node does not have the wave's role, or a canary wave has several nodes
      */
     public Wave {
         steps = List.copyOf(steps);

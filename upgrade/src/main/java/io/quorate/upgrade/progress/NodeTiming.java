@@ -10,9 +10,9 @@ import java.time.Instant;
  * The timing of one node's restart.
  *
  * @param nodeId the node
- * @param roll the name of the {@linkplain io.quorate.upgrade.plan.Roll.Purpose purpose} of the rolling restart, for example
- *     {@code BINARIES}
- * @param began when its stop began
+ * @param roll the {@linkplain io.quorate.upgrade.plan.Roll.Purpose purpose} of the rolling restart, as the name of the enum constant, for
+ *     example {@code BINARIES}
+ * @param began when the node began to stop
  * @param stop the time from {@code began} until the process exited
  * @param rejoin the time from the exit until the node rejoined every ISR, including installation, startup and recovery
  * @param settle the time from rejoining until the restart was complete. This includes moving leadership back to the node and monitoring the

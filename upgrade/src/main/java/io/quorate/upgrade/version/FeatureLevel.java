@@ -8,7 +8,7 @@ package io.quorate.upgrade.version;
  * @param level the level
  * @param defaultFrom the {@code metadata.version} from which new clusters enable this level by default
  * @param needs the minimum {@code metadata.version} that this level requires
- * @param handling how an upgrade treats it
+ * @param handling how an upgrade treats this level
  * @param note a description of the level's effect
  */
 public record FeatureLevel(String feature, int level, int defaultFrom, int needs, Handling handling, String note) {

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A minor release of Kafka with all its patch releases, for example 4.3. The Kafka protocol reveals only this part of a node's version,
- * because patch releases do not change the protocol.
+ * A minor release of Kafka with all its patch releases, for example 4.3. The Kafka protocol reveals only the major and minor numbers of a
+ * node's version, because patch releases do not change the protocol.
  *
  * @param major the major number; at least 1
  * @param minor the minor number; at least 0
@@ -33,7 +33,7 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
     /**
      * Parses a minor release.
      *
-     * @param text for example {@code 4.3}
+     * @param text the major and minor numbers, for example {@code 4.3}
      * @return the minor release
      * @throws IllegalArgumentException if the text is not two dot-separated numbers
      */
@@ -52,7 +52,7 @@ public record ReleaseLine(int major, int minor) implements Comparable<ReleaseLin
     }
 
     /**
-     * Returns whether this minor release is the other one or newer.
+     * Returns whether this minor release is the same as or newer than the given release.
      *
      * @param other the version to compare with
      * @return {@code true} if it is not older

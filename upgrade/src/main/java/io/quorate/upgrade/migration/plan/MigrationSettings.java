@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Describes how the settings of each node change from phase to phase. A rollback normally restores the saved properties files.
- * {@link #backToMigration} and {@link #backToZooKeeper} are for a migration that was started without Quorate. Such a migration has no saved
- * files.
+ * Describes how the settings of each node change in each phase of a migration from ZooKeeper to KRaft. A rollback normally restores the
+ * saved properties files. {@link #backToMigration} and {@link #backToZooKeeper} are for a migration that was started without Quorate. Such
+ * a migration has no saved files.
  */
 public final class MigrationSettings {
     /** The config key that enables migration on a node. */
@@ -121,7 +121,7 @@ public final class MigrationSettings {
      *
      * @param nodeId the broker id
      * @param protocol the {@code inter.broker.protocol.version}, which is the minor release that all nodes run
-     * @param zooKeeper {@code zookeeper.connect}
+     * @param zooKeeper the value of {@code zookeeper.connect}
      * @return the change
      */
     public ConfigChange backToMigration(int nodeId, String protocol, String zooKeeper) {
@@ -147,10 +147,8 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns the change that switches a broker from migration mode back into ZooKeeper mode. Use this change if the broker's former
+     * {@return the change that switches a broker from migration mode back into ZooKeeper mode} Use this change if the broker's former
      * settings were not saved.
-     *
-     * @return the change
      */
     public ConfigChange backToZooKeeper() {
         Set<String> unset = new TreeSet<>(request.brokerSettings().keySet());
@@ -159,10 +157,8 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns the brokers' ZooKeeper connection string.
-     *
-     * @return the brokers' {@code zookeeper.connect}. If the brokers do not have this setting, the value is taken from the request's
-     *     controller settings. If it is missing there too, the result is an empty string
+     * {@return the brokers' ZooKeeper connection string, {@code zookeeper.connect}} If the brokers do not have this setting, the value is
+     * taken from the request's controller settings. If it is missing there too, the result is an empty string.
      */
     public String zooKeeper() {
         String seen = any(CONNECT);
