@@ -17,7 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects with the settings of {@link Quorate.Builder}. Not thread-safe.
+ * Creates a {@link Quorate} connection, with the options of {@link Quorate.Builder}. Not thread-safe.
  *
  * <pre>{@code
  * Quorate.connector().callTimeout(Duration.ofSeconds(30)).connect("kafka-1:9093", Path.of("client.properties"))
@@ -44,7 +44,7 @@ public final class QuorateConnector {
     }
 
     /**
-     * Sets the clock, for tests. If not set, {@link Time#system()}.
+     * Sets the clock, for tests. The default is {@link Time#system()}.
      *
      * @param clock the clock
      * @return this connector
@@ -122,7 +122,7 @@ public final class QuorateConnector {
     /**
      * Connects as {@link Quorate#connect(String, Path)} does.
      *
-     * @param bootstrapServers the address, which overrides the one in the file
+     * @param bootstrapServers the bootstrap servers, which override those in the file
      * @param commandConfig a properties file with client settings
      * @return the connection, which the caller closes
      */

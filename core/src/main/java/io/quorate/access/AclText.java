@@ -43,7 +43,7 @@ public final class AclText {
      * @param type the resource type
      * @param name a literal name, a prefix followed by {@code *}, or {@code *}
      * @return the resource pattern
-     * @throws IllegalArgumentException if it is empty
+     * @throws IllegalArgumentException if the name is empty
      */
     public static ResourcePattern pattern(ResourceType type, String name) {
         if (name.isBlank()) {

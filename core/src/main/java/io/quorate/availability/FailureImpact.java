@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The impact of stopping a set of nodes now: which partitions go offline, which refuse {@code acks=all}, and whether the controllers keep a
- * majority.
+ * The impact of stopping a set of nodes now: which partitions go offline, which reject writes with {@code acks=all}, and whether the
+ * controllers keep a majority.
  *
  * <p>The result applies to the state that it was computed from. If {@link #gaps()} is not empty, that state was incomplete and the actual
  * impact may be worse.

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The impact of losing nodes on the metadata quorum.
+ * Describes how the metadata quorum is affected if a set of nodes stops.
  *
  * @param outcome whether the quorum keeps a majority
  * @param left the node ids of the remaining caught-up voters
@@ -21,8 +21,9 @@ import java.util.Set;
  */
 public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int majority) {
     /**
-     * How far behind the leader a node may be and still count as caught up. {@code controller.quorum.fetch.timeout.ms} is 2 s by default.
-     * State read through {@code Admin} can itself be one poll old, so a tolerance below 5 s would cause false alarms.
+     * How far behind the leader a node may be and still count as caught up. The tolerance of 5 s allows for
+     * {@code controller.quorum.fetch.timeout.ms}, which is 2 s by default. It also allows for the age of the state read through
+     * {@code Admin}, which can be one poll interval. A lower tolerance would cause false alarms.
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 
@@ -32,11 +33,11 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
 
     /** Whether the quorum keeps a majority. */
     public enum Outcome {
-        /** None of the nodes is a voter. */
+        /** None of the nodes that stop is a voter. */
         UNTOUCHED,
         /** Enough caught-up voters remain. */
         KEPT,
-        /** Too few voters remain: leader elections, topic creation and ISR changes stop until they return. */
+        /** Too few voters remain: leader elections, topic creation and ISR changes stop until a majority is available again. */
         LOST,
         /** The quorum could not be read, or it has no leader. */
         UNKNOWN

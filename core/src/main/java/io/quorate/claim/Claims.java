@@ -40,15 +40,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages claims: expiring locks that prevent conflicting operations by different tools. A <em>run</em> is a reassignment, durability
  * change, broker unregistration, restart or upgrade that Quorate performs. After {@link #enable()}, each run claims the nodes that it works
- * on. These runs and {@code RestartSafety} respect the claims of other holders. Your code can take claims too.
+ * on. Your code can take claims too. Whoever takes a claim is its <em>holder</em>. Runs and {@code RestartSafety} respect the claims of
+ * other holders.
  *
  * <p>Claims are records in the topic {@value Claim#TOPIC}. A holder renews its claim six times per expiry period, and at least every 5 s.
  * When you take a claim, the clock of the topic's leader determines whether other claims have expired. When you only read claims, the local
  * clock is used.
  *
  * <p>Claims need a connection from {@code Quorate.connect} and {@code READ} on the topic. Taking or revoking a claim also needs
- * {@code WRITE}. Immutable and thread-safe: each method that changes a setting returns a copy. Use {@code Quorate.withClaims} to make runs
- * use that copy.
+ * {@code WRITE}.
+ *
+ * <p>Immutable and thread-safe: each method that changes a setting returns a copy. Use {@code Quorate.withClaims} to make runs use that
+ * copy.
  */
 public final class Claims implements AutoCloseable {
     private static final String SUBJECT = "claims";
@@ -76,7 +79,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return an instance that the caller closes; {@code Quorate.claims()} is simpler}
+     * {@return an instance that the caller must close} It is simpler to use {@code Quorate.claims()}.
      * @param admin a client of the cluster
      * @param settings client settings of the same cluster; without them, claims are unreadable
      * @param callTimeout the timeout of each call
@@ -87,7 +90,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return a copy whose claims name this holder, instead of the process id and the host}
+     * {@return a copy whose claims use the given holder name} The default name consists of the process id and the host.
      * @param name a human-readable holder name; claims conflict even if they have the same holder
      */
     public Claims heldBy(String name) {
@@ -96,15 +99,15 @@ public final class Claims implements AutoCloseable {
 
     /**
      * {@return a copy whose claims expire this long after their last renewal; the default is 30 s}
-     * @param duration 3 s to 30 days; keep it well above the time that Kafka needs to replace a dead leader
+     * @param duration the expiry period, from 3 s to 30 days. Keep it well above the time that Kafka needs to replace a dead leader
      */
     public Claims expiringAfter(Duration duration) {
         return new Claims(calls, log, holder, Lease.checkedExpiry(duration), parents, ignoresUnreadable);
     }
 
     /**
-     * {@return a copy that works under the given claim} The copy is not blocked by that claim, or by the parent claims under which that
-     * claim was taken. Claims that the copy takes are lost if the given claim is lost.
+     * {@return a copy that uses the given claim as the parent of every claim that it takes} Neither the parent claim nor any of its
+     * ancestors blocks the copy. If the parent claim is lost, the claims that the copy has taken are lost too.
      * @param claim a claim that the caller holds
      */
     public Claims under(HeldClaim claim) {
@@ -121,8 +124,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Opts the cluster in to claims by creating the claims topic, with up to three replicas. Idempotent. Runs that have already begun do
-     * not notice that claims are now enabled. To opt out, stop all holders and delete the topic. Needs {@code CREATE} and
+     * Enables claims on the cluster by creating the claims topic, with up to three replicas. Idempotent. Runs that have already begun do
+     * not notice that claims are now enabled. To disable claims, stop all holders and delete the topic. Needs {@code CREATE} and
      * {@code DESCRIBE_CONFIGS} on the topic.
      *
      * <p>If an earlier Quorate release created the topic, this method adds any missing configs, such as
@@ -175,7 +178,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return the state with the cluster's claims added; sends no request unless the state shows that claims are enabled}
+     * {@return the given state with the cluster's claims added} No request is sent unless the state shows that claims are enabled.
      * @param state the observed cluster state
      */
     public ClusterState addTo(ClusterState state) {
@@ -188,7 +191,7 @@ public final class Claims implements AutoCloseable {
      *
      * @param purpose a human-readable reason for the claim
      * @return the claim, which the caller closes
-     * @throws ClaimException if a node is claimed, claims are unreadable, or the cluster has not opted in
+     * @throws ClaimException if a node is already claimed, claims are unreadable, or claims are not enabled
      */
     public HeldClaim takeCluster(String purpose) {
         return take(claim(Set.of(), purpose));
@@ -200,7 +203,7 @@ public final class Claims implements AutoCloseable {
      * @param nodeIds the ids of the nodes to claim; at least one
      * @param purpose a human-readable reason for the claim
      * @return the claim, which the caller closes
-     * @throws ClaimException if one of them is claimed, claims are unreadable, or the cluster has not opted in
+     * @throws ClaimException if one of the nodes is already claimed, claims are unreadable, or claims are not enabled
      */
     public HeldClaim takeNodes(Set<Integer> nodeIds, String purpose) {
         if (nodeIds.isEmpty()) {
@@ -210,19 +213,20 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Claims a role, to elect a leader among the instances of a service. It conflicts only with claims on the same role.
+     * Claims a role, to elect a leader among the instances of a service. The claim conflicts only with claims on the same role.
      *
      * @param role the role name
      * @param purpose a human-readable reason for the claim
      * @return the claim, which the caller closes
-     * @throws ClaimException if the role is claimed, claims are unreadable, or the cluster has not opted in
+     * @throws ClaimException if the role is already claimed, claims are unreadable, or claims are not enabled
      */
     public HeldClaim takeRole(String role, String purpose) {
         return take(claim(Set.of(), purpose).forRole(notBlank("role", role)));
     }
 
     /**
-     * Revokes another holder's claim. Others can acquire it immediately; a live holder notices within 5 s and stops.
+     * Revokes another holder's claim. Others can take the claim immediately. If the former holder is still running, it notices within 5 s
+     * and stops.
      *
      * @param id from {@link Claim#id()}
      * @return {@code false} if no such claim is live
@@ -258,7 +262,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Internal, public only for Quorate's runs: takes the claim of a run, if the cluster has opted in.
+     * Internal, public only for Quorate's runs: takes the claim of a run, if claims are enabled.
      *
      * @param work what the run is about to do
      * @param nodeIds the ids of the affected nodes; empty for the whole cluster

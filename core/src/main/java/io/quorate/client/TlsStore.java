@@ -59,7 +59,8 @@ public final class TlsStore {
     }
 
     /**
-     * Returns a Java key store or trust store. The extension determines its type: {@code .p12} and {@code .pfx} are PKCS12, others JKS.
+     * Returns a Java key store or trust store. The store type is PKCS12 if the file name ends in {@code .p12} or {@code .pfx}, and JKS
+     * otherwise.
      *
      * @param file the path of the file on the client's host
      * @param password the password of the store and of the key in it

@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 /**
  * The finalized feature levels of a cluster.
  *
- * @param finalized level by feature name, for example {@code metadata.version -> 30}
+ * @param finalized the finalized levels, by feature name, for example {@code metadata.version -> 30}
  * @param supported the levels that the responding broker supports, by feature name; empty if they were not requested
  */
 public record ClusterFeatures(Map<String, Integer> finalized, Map<String, VersionRange> supported) {
@@ -22,7 +22,7 @@ public record ClusterFeatures(Map<String, Integer> finalized, Map<String, Versio
     /**
      * Creates an instance with finalized levels only.
      *
-     * @param finalized level by feature name
+     * @param finalized the finalized levels, by feature name
      */
     public ClusterFeatures(Map<String, Integer> finalized) {
         this(finalized, Map.of());

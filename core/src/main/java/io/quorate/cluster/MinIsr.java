@@ -8,9 +8,9 @@ import java.util.TreeMap;
 
 /**
  * The effective {@code min.insync.replicas} of a topic's partitions. A topic-level value applies on every broker. If the topic has no value
- * of its own, each leader enforces its broker-level value (see {@code Partition.effectiveMinIsr} in the source of Kafka 4.3.1). That value
- * may differ between brokers unless eligible leader replicas are enabled. If no broker configs were read, the value reported for the topic
- * is used.
+ * of its own, each leader enforces its broker-level value (see {@code Partition.effectiveMinIsr} in the source of Kafka 4.3.1). The
+ * broker-level value may differ between brokers unless eligible leader replicas are enabled. If no broker configs were read, the value
+ * reported for the topic is used.
  *
  * <p>Since Kafka 3.7, with KRaft and with ZooKeeper, a leader caps the value at the number of replicas. An older leader rejects every write
  * with {@code acks=all} to a partition that has fewer replicas than {@code min.insync.replicas}. The leader's Kafka release is inferred
@@ -54,9 +54,8 @@ public final class MinIsr {
     }
 
     /**
-     * Returns the lowest value among the brokers that have no dynamic per-broker value. A cluster-wide default affects only these brokers.
-     *
-     * @return empty if there is no such broker, or no broker's configs were read
+     * {@return the lowest value among the brokers that have no dynamic per-broker value} A cluster-wide default affects only these brokers.
+     * The result is empty if there is no such broker, or if no broker's configs were read.
      */
     public OptionalInt lowestDefault() {
         Map<Integer, Integer> own = ownValues();
@@ -67,7 +66,7 @@ public final class MinIsr {
     }
 
     /**
-     * Returns whether the cluster omits {@code min.insync.replicas} from a topic's configs, as Redpanda does.
+     * Checks whether the cluster omits {@code min.insync.replicas} from a topic's configs, as Redpanda does.
      *
      * @param topic the topic name
      * @return a {@link Gap} if the topic's configs were read and do not include {@code min.insync.replicas}; otherwise empty
@@ -80,7 +79,8 @@ public final class MinIsr {
     }
 
     /**
-     * Returns the number of in-sync replicas guaranteed for a write, whichever broker is the leader.
+     * Returns the lowest {@code min.insync.replicas} that may apply to a topic. Whichever broker is the leader, writes with
+     * {@code acks=all} are subject to at least this value.
      *
      * @param topic the topic's name
      * @return the lowest value that a leader may enforce; empty if the topic's configs were not read
@@ -104,7 +104,7 @@ public final class MinIsr {
      *
      * @param topic the topic's name
      * @param leader the node id of the broker that leads
-     * @return its value; empty if the topic's configs were not read
+     * @return the leader's value; empty if the topic's configs were not read
      */
     public OptionalInt of(String topic, int leader) {
         ConfigSet own = brokers.get(leader);
@@ -116,7 +116,7 @@ public final class MinIsr {
      *
      * @param topic the topic
      * @param partition the index of the partition
-     * @param configured its {@code min.insync.replicas}
+     * @param configured the configured value of {@code min.insync.replicas}
      * @return {@code configured} if the leader is known to be older than Kafka 3.7; otherwise the smaller of {@code configured} and the
      *     number of replicas. If {@link #unknownCap} reports a gap, the result is only a lower bound
      */

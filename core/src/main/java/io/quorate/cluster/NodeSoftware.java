@@ -8,10 +8,10 @@ import java.util.Map;
  * inferred from this information.
  *
  * @param nodeId the node
- * @param supportedFeatures the feature levels that it supports, by name. A node that does not list {@code metadata.version} keeps its
+ * @param supportedFeatures the feature levels that the node supports, by name. A node that does not list {@code metadata.version} keeps its
  *     metadata in ZooKeeper
- * @param protocol its {@code inter.broker.protocol.version}. If the node has no such config, the value is unavailable with the reason
- *     {@link Gap.Kind#UNSUPPORTED}
+ * @param protocol the node's {@code inter.broker.protocol.version}. If the node has no such config, the value is unavailable with the
+ *     reason {@link Gap.Kind#UNSUPPORTED}
  * @param apis the supported API versions, by API key. They are requested only if {@code supportedFeatures} and {@code protocol} do not
  *     identify the release
  */

@@ -35,10 +35,9 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Returns the value, or throws if it is incomplete. {@link Gap.Kind#UNSUPPORTED} gaps, such as the missing list of fenced brokers
+     * {@return the value, provided that it is complete} {@link Gap.Kind#UNSUPPORTED} gaps, such as the missing list of fenced brokers
      * before Kafka 4.0, are tolerated, because no retry or ACL would resolve them.
      *
-     * @return the value
      * @throws ClusterReadException if there is a gap of another kind, or if nothing was read; the exception lists the gaps
      */
     default T orElseThrow() {
@@ -140,7 +139,7 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * Returns a section of which nothing could be read.
+     * Returns a section that could not be read at all.
      *
      * @param gap the cause of the failure
      * @param <T> the type of the value

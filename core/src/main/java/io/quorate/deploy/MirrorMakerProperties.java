@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The {@code mm2.properties} of a dedicated MirrorMaker 2 (KIP-382) that copies one cluster into another for a migration: topics, their
- * configs, and the committed offsets of consumer groups. It contains no secrets: passwords are references that a config provider resolves
- * where MirrorMaker runs. The same settings always produce an identical file.
+ * The {@code mm2.properties} of a dedicated MirrorMaker 2 (KIP-382) that copies one cluster into another for a migration. MirrorMaker
+ * copies topics, their configs, and the committed offsets of consumer groups. The file contains no secrets: passwords are references that a
+ * config provider resolves where MirrorMaker runs. The same settings always produce an identical file.
  *
  * <p>The settings are intended for a migration, not for permanent replication: nothing is written to the source unless requested, topics
  * keep their names, and offsets are translated often. Tested on MirrorMaker 4.3.1.
@@ -111,7 +111,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets the cluster aliases. If not set, {@code source} and {@code target}.
+         * Sets the cluster aliases. The defaults are {@code source} and {@code target}.
          *
          * @param sourceAlias the alias of the source, made of letters, digits, {@code _} and {@code -}
          * @param targetAlias a different alias for the target, with the same allowed characters
@@ -136,7 +136,7 @@ public final class MirrorMakerProperties {
          *
          * @param patterns names or regular expressions; at least one
          * @return this builder
-         * @throws IllegalArgumentException if there is none, or one has a comma, which MirrorMaker treats as a separator
+         * @throws IllegalArgumentException if the list is empty, or a pattern contains a comma, which MirrorMaker treats as a separator
          */
         public Builder topics(List<String> patterns) {
             this.topics = patterns("topics", patterns);
@@ -149,7 +149,7 @@ public final class MirrorMakerProperties {
          *
          * @param patterns ids or regular expressions; at least one
          * @return this builder
-         * @throws IllegalArgumentException if there is none, or one has a comma, which MirrorMaker treats as a separator
+         * @throws IllegalArgumentException if the list is empty, or a pattern contains a comma, which MirrorMaker treats as a separator
          */
         public Builder groups(List<String> patterns) {
             this.groups = patterns("groups", patterns);
@@ -159,7 +159,7 @@ public final class MirrorMakerProperties {
         /**
          * Sets the client configs for the source cluster, for example {@code security.protocol}. If not set, clients use PLAINTEXT.
          *
-         * @param settings Kafka client configs; secrets as references like <code>${secrets:/etc/mm2:password}</code>
+         * @param settings Kafka client configs; secrets must be references such as <code>${secrets:/etc/mm2:password}</code>
          * @return this builder
          * @throws IllegalArgumentException if a secret is not a config provider reference
          */
@@ -171,7 +171,7 @@ public final class MirrorMakerProperties {
         /**
          * Sets the client configs for the target cluster. If not set, clients use PLAINTEXT.
          *
-         * @param settings Kafka client configs; secrets as references like <code>${secrets:/etc/mm2:password}</code>
+         * @param settings Kafka client configs; secrets must be references such as <code>${secrets:/etc/mm2:password}</code>
          * @return this builder
          * @throws IllegalArgumentException if a secret is not a config provider reference
          */
@@ -181,8 +181,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Adds a config provider, which resolves references in values. If not set, there is none, and values that are
-         * references are refused.
+         * Adds a config provider, which resolves references in values. If no provider is added, values that are references are refused.
          *
          * @param name the provider name used in references
          * @param className its class, for example {@code org.apache.kafka.common.config.provider.DirectoryConfigProvider}
@@ -196,7 +195,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how replicated topics are named. If not set, {@link Naming#SAME}.
+         * Sets how replicated topics are named. The default is {@link Naming#SAME}.
          *
          * @param newNaming the naming
          * @return this builder
@@ -207,7 +206,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets the delivery guarantee. If not set, {@link Delivery#AT_LEAST_ONCE}.
+         * Sets the delivery guarantee. The default is {@link Delivery#AT_LEAST_ONCE}.
          *
          * @param newDelivery the guarantee
          * @return this builder
@@ -218,7 +217,7 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets where offset syncs are kept. If not set, {@link OffsetSyncs#ON_TARGET}.
+         * Sets where offset syncs are kept. The default is {@link OffsetSyncs#ON_TARGET}.
          *
          * @param location the cluster
          * @return this builder
@@ -232,10 +231,10 @@ public final class MirrorMakerProperties {
          * Sets the broker counts of both clusters. Topics that MirrorMaker creates get a replication factor of three, or the broker count
          * if that is lower. The default is one broker in the source and three in the target.
          *
-         * @param inSource at least 1
-         * @param inTarget at least 1
+         * @param inSource the number of brokers in the source cluster; must be at least 1
+         * @param inTarget the number of brokers in the target cluster; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if one is less than 1
+         * @throws IllegalArgumentException if either count is less than 1
          */
         public Builder brokers(int inSource, int inTarget) {
             if (inSource < 1 || inTarget < 1) {
@@ -250,7 +249,7 @@ public final class MirrorMakerProperties {
         /**
          * Sets the maximum number of tasks over which partitions and groups are distributed. The default is 4.
          *
-         * @param most at least 1
+         * @param most the maximum number of tasks; must be at least 1
          * @return this builder
          * @throws IllegalArgumentException if it is less than 1
          */
@@ -264,9 +263,10 @@ public final class MirrorMakerProperties {
 
         /**
          * Sets how many records of a partition may be replicated between two offset syncs. After offset translation, a group may reread
-         * that many records, and somewhat more. The default is 0: every record gets an offset sync, as far as MirrorMaker can keep up.
+         * somewhat more than that number of records. The default is 0: every record gets an offset sync, as long as MirrorMaker can keep
+         * up.
          *
-         * @param records not negative; Kafka's default is 100
+         * @param records the number of records; must not be negative. Kafka's default is 100
          * @return this builder
          * @throws IllegalArgumentException if it is negative
          */
@@ -279,10 +279,10 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how often MirrorMaker looks for new topics, partitions, configs and groups. If not set, 30 s; Kafka's default
-         * is 10 minutes.
+         * Sets how often MirrorMaker looks for new topics, partitions, configs and groups. The default is 30 s; Kafka's default is 10
+         * minutes.
          *
-         * @param interval whole seconds, at least one
+         * @param interval the interval; must be a positive whole number of seconds
          * @return this builder
          * @throws IllegalArgumentException if the interval is not a positive whole number of seconds
          */
@@ -292,9 +292,9 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets how often committed offsets are translated and written to the target's groups. If not set, 10 s; Kafka's default is 60 s.
+         * Sets how often committed offsets are translated and written to the target's groups. The default is 10 s; Kafka's default is 60 s.
          *
-         * @param interval whole seconds, at least one
+         * @param interval the interval; must be a positive whole number of seconds
          * @return this builder
          * @throws IllegalArgumentException if the interval is not a positive whole number of seconds
          */
@@ -304,7 +304,8 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets any other property of {@code mm2.properties}, under the exact key that the file uses. If not set, there are no others.
+         * Sets any other property of {@code mm2.properties}, under the exact key that the file uses. By default, no other properties are
+         * set.
          *
          * @param key the key
          * @param value the value; a secret must be a config provider reference
@@ -318,9 +319,8 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Returns the properties.
+         * {@return the properties}
          *
-         * @return the properties
          * @throws IllegalArgumentException if a value refers to a config provider that was not added, or if a property was given
          *     twice with two values
          */

@@ -47,7 +47,9 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  *
  * <p>A change that times out is reported as a failure, but may still take effect when {@code __consumer_offsets} accepts writes again.
  *
- * <p>Needs Kafka 2.5, except that removing static members needs only Kafka 2.3. Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Requires Kafka 2.5 or later, except that removing static members works with Kafka 2.3 or later.
+ *
+ * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class GroupChanges {
 
@@ -88,16 +90,17 @@ public final class GroupChanges {
      * {@link ResetTarget.Current} or {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already outside the log. The
      * plan then includes a note about that offset.
      *
-     * <p>If a partition has no committed offset, its skipped offsets are counted from the log start offset. For a share group, Kafka
-     * reports how many records after the start offset are acknowledged, but does not report their offsets. The plan assumes that the
-     * acknowledged records directly follow the start offset.
+     * <p>If a partition has no committed offset, its skipped offsets are counted from the log start offset.
+     *
+     * <p>For a share group, Kafka reports how many records after the start offset are acknowledged, but does not report their offsets. The
+     * plan assumes that the acknowledged records directly follow the start offset.
      *
      * <p>If the principal has {@code DESCRIBE} on the cluster, this method checks whether a DENY ACL hides any topics from the principal.
      * The plan includes a note about the hidden topics. If the cluster has such an ACL or enables {@code allow.everyone.if.no.acl.found},
      * the check lists all topics and their ACLs. The check is skipped if the request names its topics or partitions.
      *
      * @param request the group and its target offsets
-     * @return the changes, and every reason to refuse them
+     * @return the plan, with its changes and every problem that prevents it from being applied
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetPlan plan(ResetRequest request) {
@@ -137,7 +140,7 @@ public final class GroupChanges {
     }
 
     /**
-     * Plans a reset of every classic and consumer group that has commits; share and Streams groups are left out. Changes nothing.
+     * Plans a reset of every classic and consumer group that has committed offsets; share and Streams groups are left out. Changes nothing.
      *
      * @param target the offsets to reset to
      * @return a plan for each group, ordered by id. If the group listing may be incomplete, the list also contains a refused plan with the
@@ -152,7 +155,7 @@ public final class GroupChanges {
      * Plans resets of several groups, for example the groups returned by {@link OffsetsCsv#read(java.nio.file.Path)}. Changes nothing.
      *
      * @param targets the offsets to reset to, by group id
-     * @return a plan for each group, by id
+     * @return a plan for each group, ordered by group id
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<ResetPlan> planAll(Map<String, ? extends ResetTarget> targets) {
@@ -179,8 +182,8 @@ public final class GroupChanges {
     }
 
     /**
-     * Deletes groups of any type with all their commits. Kafka refuses groups that have members. A job that assigns its own partitions does
-     * not count as a member, even while it runs.
+     * Deletes groups of any type, together with their committed offsets. Kafka refuses to delete groups that have members. A job that
+     * assigns its own partitions does not count as a member, even while it runs.
      *
      * @param groupIds the groups
      * @return the groups that were not deleted, and why; empty if all were
@@ -223,8 +226,8 @@ public final class GroupChanges {
      * only for entire topics, so it is enough to name one partition of each topic.
      *
      * @param groupId the group
-     * @param partitions the partitions whose commits are deleted
-     * @return the partitions whose commits were not deleted, and why; empty if all were
+     * @param partitions the partitions whose committed offsets are deleted
+     * @return the partitions whose committed offsets were not deleted, and why; empty if all were
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<Gap> deleteOffsets(String groupId, Set<TopicPartition> partitions) {
@@ -258,7 +261,7 @@ public final class GroupChanges {
      * end. A member that is still running rejoins.
      *
      * @param groupId the group
-     * @param instanceIds their {@code group.instance.id}
+     * @param instanceIds the {@code group.instance.id} of each member
      * @param reason the reason, for the brokers' logs
      * @return the members that were not removed, and why; empty if all were
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -319,9 +322,9 @@ public final class GroupChanges {
     }
 
     /**
-     * {@return the result of {@link #deleteOffsets}: a success if every commit was deleted}
+     * {@return the result of {@link #deleteOffsets}: a success if every committed offset was deleted}
      * @param groupId the group
-     * @param partitions the partitions whose commits are deleted
+     * @param partitions the partitions whose committed offsets are deleted
      */
     public OperationResult deleteCommits(String groupId, Set<TopicPartition> partitions) {
         return OperationResult.ofFailures(deleteOffsets(groupId, partitions));
@@ -330,7 +333,7 @@ public final class GroupChanges {
     /**
      * {@return the result of {@link #removeMembers}: a success if every given member was removed}
      * @param groupId the group
-     * @param instanceIds their {@code group.instance.id}
+     * @param instanceIds the {@code group.instance.id} of each member
      * @param reason the reason, for the brokers' logs
      */
     public OperationResult evictMembers(String groupId, Set<String> instanceIds, String reason) {
@@ -365,9 +368,9 @@ public final class GroupChanges {
         /**
          * Sets the timeout of each call. The default is 10 s.
          *
-         * @param timeout more than zero
+         * @param timeout the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
@@ -386,9 +389,10 @@ public final class GroupChanges {
         }
 
         /**
-         * Sets the record reader for resets to a time. Such a reset reads the record before each target offset and checks its timestamp.
-         * The check keeps the reset from skipping records that have no timestamp. {@code Quorate.connect} sets a reader for you. If there
-         * is no reader, or the principal lacks READ on the topic, the plan notes which partitions were not checked.
+         * Sets the record reader that is used when a group is reset to a timestamp. Such a reset reads the record before each target offset
+         * and checks its timestamp. The check keeps the reset from skipping records that have no timestamp. {@code Quorate.connect} sets a
+         * reader for you. If there is no reader, or the principal lacks READ on the topic, the plan notes which partitions were not
+         * checked.
          *
          * @param records a record reader for the same cluster
          * @return this builder

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The parts of the cluster state that a health check uses. A {@link HealthPolicy} can ignore sections that are intentionally hidden from
+ * The sections of the cluster state that a health check uses. A {@link HealthPolicy} can ignore sections that are intentionally hidden from
  * the monitor.
  *
  * <p>Later releases may add constants.

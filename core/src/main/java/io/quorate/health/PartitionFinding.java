@@ -159,7 +159,8 @@ public sealed interface PartitionFinding extends HealthFinding {
      * Partitions have out-of-sync replicas, other than those that a reassignment is adding.
      *
      * @param partitions the affected partitions
-     * @param behind the brokers with out-of-sync replicas and the likely causes; the broker missing from the most ISRs comes first
+     * @param behind the brokers that have out-of-sync replicas, each with the likely cause; the broker missing from the most ISRs comes
+     *     first
      */
     record UnderReplicated(List<TopicPartition> partitions, List<BehindBroker> behind) implements PartitionFinding {
         /** Copies the lists. */

@@ -55,7 +55,7 @@ public sealed interface PlacementFinding extends HealthFinding {
     /**
      * Partitions have one replica only.
      *
-     * @param partitions the affected partitions, those of internal topics first
+     * @param partitions the affected partitions; partitions of internal topics come first
      * @param internal how many of them belong to internal topics
      */
     record SingleReplica(List<TopicPartition> partitions, int internal) implements PlacementFinding {
@@ -159,7 +159,7 @@ public sealed interface PlacementFinding extends HealthFinding {
     }
 
     /**
-     * Many partitions are not led by their preferred leader, although it is in sync.
+     * Many partitions are not led by their preferred leader, although the preferred leader is in sync.
      *
      * @param partitions the number of such partitions
      * @param of the total number of partitions

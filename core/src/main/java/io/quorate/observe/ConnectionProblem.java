@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-/** Why a Kafka client cannot connect, as a {@link ConnectionDiagnosis} found it. Later releases may add constants. */
+/** Why a Kafka client cannot connect, as determined by a {@link ConnectionDiagnosis}. Later releases may add constants. */
 public enum ConnectionProblem {
     /** Kafka's client would refuse the settings before it connects. */
     INVALID_SETTINGS,
@@ -43,6 +43,6 @@ public enum ConnectionProblem {
     LOGIN_FAILED,
     /** A bootstrap server works, but an address that the cluster advertises does not. */
     ADVERTISED_ADDRESS,
-    /** A step failed, and the cause could not be determined. */
+    /** A step of the diagnosis failed, and the cause could not be determined. */
     UNDETERMINED
 }

@@ -37,14 +37,16 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads how far topics with {@code remote.storage.enable=true} have been uploaded. It changes nothing in the cluster. Topics with
- * {@code remote.log.copy.disable=true} are left out: they have no pending uploads.
+ * Reads the upload progress of tiered topics, which are the topics with {@code remote.storage.enable=true}. It changes nothing in the
+ * cluster. If the cluster has no tiered topics, no requests for upload progress are sent.
  *
- * <p>Needs Kafka 3.9 (KIP-1005), {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the topics, and {@code DESCRIBE} on the cluster.
- * Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Topics with {@code remote.log.copy.disable=true} are omitted, because they have no pending uploads. A partition is reported as lagging
+ * even if its uploads are delayed on purpose with {@code remote.copy.lag.ms} (Kafka 4.4).
  *
- * <p>Uploads that are delayed on purpose ({@code remote.copy.lag.ms}, Kafka 4.4) are also reported as behind. If the cluster has no tiered
- * topics, no requests for upload progress are sent.
+ * <p>Requires Kafka 3.9 or later (KIP-1005). The principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the topics, and
+ * {@code DESCRIBE} on the cluster.
+ *
+ * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TieredStorage {
     private static final String UPLOADS = "uploads of ";
@@ -72,16 +74,16 @@ public final class TieredStorage {
      * @param callTimeout the timeout of each call
      * @param time the clock that determines whether records are older than their retention time
      * @return the reader
-     * @throws IllegalArgumentException if the timeout is not more than zero
+     * @throws IllegalArgumentException if the timeout is not positive
      */
     public static TieredStorage using(Admin admin, Duration callTimeout, Time time) {
         return new TieredStorage(admin, callTimeout, time);
     }
 
     /**
-     * Reads all tiered partitions once. Blocks for a few call timeouts at most.
+     * {@return the upload progress of all tiered partitions, sorted by partition, with a {@link Gap} for each failed read} This method
+     * reads the cluster once, and blocks for a few call timeouts at most.
      *
-     * @return the partitions, sorted, with a {@link Gap} for each failed read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<TieredPartition>> observe() {

@@ -9,12 +9,12 @@ import io.quorate.topic.TopicPolicies;
  * {@code Quorate.policy()} compares it with a cluster.
  *
  * @param topics the declared topics
- * @param access the declared ACLs, quotas and users. The {@linkplain io.quorate.topic.Ownership names that this access policy owns} also
- *     apply to topics, unless {@code topics} declares owned names itself
+ * @param access the declared ACLs, quotas and users. The access policy can {@linkplain io.quorate.topic.Ownership own names}, which means
+ *     that it manages all resources with those names. If {@code topics} declares no owned names, it inherits those of the access policy
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
     /**
-     * Creates a policy. If a topic exists under an {@linkplain io.quorate.topic.Ownership owned name} but is not declared, the topic
+     * Creates a policy. If an existing topic has an {@linkplain io.quorate.topic.Ownership owned name} but is not declared, the topic
      * violates the policy. See {@link TopicPolicies#exactFor}.
      */
     public ClusterPolicy {

@@ -11,13 +11,13 @@ import java.util.SortedMap;
  * code can show, store and approve all of them.
  *
  * <p>To apply a plan in another process, store {@link #toJson()}. In the other process, plan again with the same input and call
- * {@link #requireSameAs}. Reassignments, durability plans, offset resets and deletions depend on the moment of planning, so do not plan
- * them again: pass the JSON to the {@code restorePlan} method of the API that made the plan.
+ * {@link #requireSameAs}. Reassignments, durability plans, offset resets and deletions depend on the state of the cluster at the time of
+ * planning, so do not plan them again. Instead, pass the JSON to the {@code restorePlan} method of the API that made the plan.
  */
 public interface Plan {
     /**
-     * {@return whether no problem blocks the plan as a whole} An executable plan may be empty. It may also have risky changes that are
-     * applied only if the caller consents to the risk.
+     * {@return {@code true} unless a problem blocks the plan as a whole} An executable plan may be empty. It may also have risky changes
+     * that are applied only if the caller consents to the risk.
      */
     boolean isExecutable();
 
@@ -38,8 +38,8 @@ public interface Plan {
     SortedMap<String, String> facts();
 
     /**
-     * {@return a SHA-256 digest of the {@link #facts()}, as 64 hexadecimal digits; the same facts give the same digest in every process and
-     * later release}
+     * {@return a SHA-256 digest of the {@link #facts()}, as 64 hexadecimal digits} The same facts give the same digest in every process,
+     * and in later releases of Quorate.
      */
     default String fingerprint() {
         return PlanFacts.fingerprint(facts());
@@ -47,12 +47,12 @@ public interface Plan {
 
     /**
      * Checks that this plan matches an approved plan. Both must make the same changes from the same starting values, and this plan must
-     * have no new risk. There is one exception. If the approved plan omitted a change only because its risk was not accepted or consumers
-     * were running, this plan may include that change. The check still passes, although the fingerprints then differ.
+     * have no new risk. However, if the approved plan omitted a change only because its risk was not accepted or because consumers were
+     * running, this plan may include that change. The check still passes, although the fingerprints then differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
-     * @throws PlanChangedException if this plan does not match the approved plan, or a JSON field other than {@code facts} was edited. The
-     *     message lists the differences
+     * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than
+     *     {@code facts} was edited. The message lists the differences
      * @throws IllegalArgumentException if the text is not the JSON of a plan, or its {@code facts} no longer match its fingerprint
      */
     default void requireSameAs(String approvedJson) {

@@ -13,6 +13,6 @@ public enum Compression {
     SNAPPY,
     /** Stores batches with LZ4. */
     LZ4,
-    /** Stores batches with Zstandard. Consumers need Kafka 2.1. */
+    /** Stores batches with Zstandard. Consumers need Kafka 2.1 or later. */
     ZSTD
 }

@@ -17,8 +17,8 @@ public enum Mode {
     /** Also makes risky changes, if there is a {@link TopicConsent} for the topic and the risk. */
     RECONCILE,
     /**
-     * Also changes replication factors by reassignment. Removing replicas requires consent to {@link Risk#DURABILITY}.
-     * Requires {@code io.quorate:quorate-reassignment}.
+     * Also changes replication factors by reassignment. Removing replicas requires consent to {@link Risk#DURABILITY}. This mode also
+     * requires the {@code io.quorate:quorate-reassignment} module.
      */
     REASSIGN;
 

@@ -42,7 +42,7 @@ public final class TopicRules {
     }
 
     /**
-     * {@return the rules for surviving the loss of a broker without losing records or write availability} The replication factor must be at
+     * {@return rules which ensure that a topic keeps its records and stays writable when a broker fails} The replication factor must be at
      * least 3. {@code min.insync.replicas} must be at least 2 and below the replication factor. Unclean leader election must be disabled,
      * and replicas must be spread over racks.
      */
@@ -198,9 +198,8 @@ public final class TopicRules {
         }
 
         /**
-         * Returns the rules.
+         * {@return the rules, which are immutable}
          *
-         * @return immutable rules
          * @throws IllegalArgumentException if both minimums are set, and {@code minInSyncReplicas} is not below
          *     {@code minReplicationFactor}
          */

@@ -124,9 +124,9 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Sets the name of the cluster. If not set, {@code kafka}.
+     * Sets the name of the cluster. The default is {@code kafka}.
      *
-     * @param text lowercase letters, digits and hyphens, at most 40 characters
+     * @param text the name, which may contain lowercase letters, digits and hyphens, and have at most 40 characters
      * @return this builder
      */
     public ClusterTopologyBuilder name(String text) {
@@ -139,10 +139,10 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Sets the Kafka release. If not set, 4.3.1. This default stays the same in later versions of Quorate, so that
-     * regenerating files never upgrades a cluster by accident.
+     * Sets the Kafka release. The default is 4.3.1. This default stays the same in later versions of Quorate, so that regenerating files
+     * never upgrades a cluster by accident.
      *
-     * @param version such as {@code 3.9.2}
+     * @param version the release, such as {@code 3.9.2}
      * @return this builder
      */
     public ClusterTopologyBuilder release(String version) {
@@ -153,7 +153,7 @@ public final class ClusterTopologyBuilder {
     /**
      * Sets the kind of controller quorum. If not set, the quorum is static, and cannot gain or lose controllers.
      *
-     * @param kind static or dynamic; for ZooKeeper see {@link #zooKeeper(String)}
+     * @param kind the kind of quorum, either static or dynamic. For ZooKeeper mode, see {@link #zooKeeper(String)}
      * @return this builder
      */
     public ClusterTopologyBuilder quorum(QuorumKind kind) {
@@ -164,7 +164,7 @@ public final class ClusterTopologyBuilder {
     /**
      * Selects ZooKeeper mode, for releases before 4.0. If not set, the cluster uses KRaft.
      *
-     * @param connect {@code zookeeper.connect}
+     * @param connect the value of {@code zookeeper.connect}
      * @return this builder
      */
     public ClusterTopologyBuilder zooKeeper(String connect) {
@@ -174,7 +174,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds a node. If not set, there are no nodes; a topology needs at least one broker.
+     * Adds a node. By default, there are no nodes. A topology needs at least one broker.
      *
      * @param node the node
      * @return this builder
@@ -185,7 +185,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds nodes that are both broker and controller. If not set, there are none.
+     * Adds nodes that are both broker and controller. By default, there are none.
      *
      * @param nodeIds their ids
      * @return this builder
@@ -198,7 +198,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds dedicated controllers. If not set, only combined nodes are controllers.
+     * Adds dedicated controllers. By default, only combined nodes are controllers.
      *
      * @param nodeIds their ids
      * @return this builder
@@ -211,7 +211,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds dedicated brokers. If not set, only combined nodes are brokers.
+     * Adds dedicated brokers. By default, only combined nodes are brokers.
      *
      * @param nodeIds their ids
      * @return this builder
@@ -224,7 +224,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Assigns the nodes added so far to racks, round-robin, separately for controllers, brokers and combined nodes. If not set, each node
+     * Assigns the nodes added so far to racks, round-robin, separately for controllers, brokers and combined nodes. By default, each node
      * keeps its own rack. When you {@linkplain ClusterTopology#changeFrom change an existing cluster}, the nodes that stay in the cluster
      * keep their current racks.
      *
@@ -242,7 +242,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds a listener. If not set, the listeners are {@code CLIENT} on 9092 and {@code CONTROLLER} on 9093, both PLAINTEXT.
+     * Adds a listener. If no listener is added, the listeners are {@code CLIENT} on 9092 and {@code CONTROLLER} on 9093, both PLAINTEXT.
      *
      * @param listener the listener
      * @return this builder
@@ -266,8 +266,8 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Sets how quickly the partitions of a dead broker get new leaders. The choice sets properties on every node. If not set,
-     * {@link LeaderFailover#USUAL}. Requires KRaft.
+     * Sets how quickly the partitions of a dead broker get new leaders. This method sets the corresponding properties on every node. The
+     * default is {@link LeaderFailover#USUAL}. Requires KRaft.
      *
      * @param choice the failover speed
      * @return this builder
@@ -289,13 +289,13 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds a property to every node. If not set, Kafka's default applies.
+     * Adds a property to every node. By default, a property has Kafka's default value.
      *
      * <p>{@link #build()} refuses a key that exists only in other Kafka releases. It also refuses a key that looks like a misspelled Kafka
      * key, unless the declared release is newer than all releases that Quorate knows. Any other unknown key is accepted, and
      * {@link ClusterTopology#check()} warns of it. If an unknown key configures a secret, its value must refer to a config provider.
      *
-     * @param key a property of the release's brokers, or of a plugin
+     * @param key the name of a broker property in the declared Kafka release, or of a plugin property
      * @param value its value
      * @return this builder
      */
@@ -332,9 +332,8 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Validates and builds the topology.
+     * {@return the validated topology}
      *
-     * @return the topology
      * @throws IllegalArgumentException if the topology is invalid; the message lists all problems
      */
     public ClusterTopology build() {

@@ -6,7 +6,7 @@ import io.quorate.internal.text.Text;
 /** A risk in the replication or storage settings of a topology. */
 public sealed interface DurabilityFinding extends TopologyFinding {
     /**
-     * Writes do not survive the loss of a rack.
+     * If a rack is lost, some partitions fall below {@code min.insync.replicas} and reject writes with {@code acks=all}.
      *
      * @param racks the number of racks
      * @param replicationFactor the replication factor
@@ -56,7 +56,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
     }
 
     /**
-     * There are fewer brokers than replicas.
+     * A replication factor exceeds the number of brokers.
      *
      * @param key the config key
      * @param replicationFactor its value

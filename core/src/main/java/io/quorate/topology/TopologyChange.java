@@ -24,8 +24,8 @@ public final class TopologyChange {
         /** Formats and starts the added nodes. */
         START,
         /**
-         * Adds quorum voters and partition replicas, by running a durability plan of {@code quorate-reassignment}. The nodes of this step
-         * are the controllers that do not vote yet.
+         * Adds quorum voters and partition replicas, by running a durability plan with the {@code quorate-reassignment} module. The nodes
+         * of this step are the controllers that do not vote yet.
          */
         MAKE_DURABLE,
         /** Moves a share of the existing replicas to the added brokers. */
@@ -34,7 +34,7 @@ public final class TopologyChange {
         DECOMMISSION,
         /** Stops one retired node, unregisters it, and removes it from the quorum. */
         RETIRE,
-        /** Restarts the remaining nodes whose settings change, one at a time. Run it with {@code UpgradeRequest.restartFor(change)}. */
+        /** Restarts the remaining nodes whose settings change, one at a time. To do so, use {@code UpgradeRequest.restartFor(change)}. */
         RESTART
     }
 
@@ -60,7 +60,7 @@ public final class TopologyChange {
             return nodeIds;
         }
 
-        /** {@return a human-readable instruction, with the call or command} */
+        /** {@return a human-readable instruction, including the API call or command that performs this step} */
         public String describe() {
             return text;
         }
@@ -119,10 +119,9 @@ public final class TopologyChange {
     }
 
     /**
-     * Returns the topology after the change. Pass it to {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or
-     * {@code KubernetesManifests}. The files generated from it cannot bootstrap a dynamic quorum.
-     *
-     * @return the declared topology, in which the remaining nodes keep their current racks and pods
+     * {@return the topology after the change} This is the declared topology, in which the remaining nodes keep their current racks and
+     * pods. Pass it to {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or {@code KubernetesManifests}. The files
+     * generated from it cannot bootstrap a dynamic quorum.
      */
     public ClusterTopology topology() {
         return topology;
@@ -153,8 +152,9 @@ public final class TopologyChange {
      * those settings alone causes no restart. If the node restarts for another reason, the result includes {@code super.users} and every
      * secret or plugin setting that the topology declares as a property.
      *
-     * <p>The settings of some nodes, such as dedicated controllers, cannot be read. For such a node, the result has the keys that change on
-     * the other nodes, except for addresses and log dirs.
+     * <p>The settings of some nodes, such as dedicated controllers, cannot be read. Quorate assumes that a setting that changes on any
+     * other node also changes on such a node, and includes that setting in the result. However, the node's addresses and log dirs are left
+     * unchanged.
      *
      * @param nodeId the node
      * @return the new values by key; empty if the node is not restarted
@@ -175,7 +175,10 @@ public final class TopologyChange {
                 edits.getOrDefault(nodeId, NodeEdits.NONE).unset());
     }
 
-    /** {@return the warnings to review before the first step, such as settings of a running node that its new file lacks} */
+    /**
+     * {@return the warnings to review before the first step} For example, there is a warning if a running node has a setting that is
+     * missing from its new properties file.
+     */
     public List<String> warnings() {
         return warnings;
     }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The security settings of listeners. They contain no secrets: each secret is a file in a directory on each node, which is how Kubernetes
- * and Docker mount secrets. The {@code server.properties} refers to these files through Kafka's {@code DirectoryConfigProvider}.
+ * The security settings of listeners. The settings contain no secrets: each secret is a file in a directory on each node, which is how
+ * Kubernetes and Docker mount secrets. The {@code server.properties} refers to these files through Kafka's {@code DirectoryConfigProvider}.
  *
  * <p>The files are {@code keystore.p12}, {@code truststore.p12}, {@code store-password}, and, if the inter-broker listener uses SASL,
  * {@code user-password}. Password files must not end with a line break.
@@ -64,7 +64,7 @@ public final class TopologySecurity {
         return secretsDirectory;
     }
 
-    /** {@return whether client listeners require a certificate; controllers that use TLS always present one to each other} */
+    /** {@return whether client listeners require a certificate} Controllers that use TLS always present certificates to each other. */
     public ClientCertificates clientCertificates() {
         return clientCertificates;
     }
@@ -74,7 +74,7 @@ public final class TopologySecurity {
         return saslMechanism;
     }
 
-    /** {@return the user that nodes authenticate as if the inter-broker listener uses SASL} */
+    /** {@return the name of the nodes' own SASL user} It is used when the inter-broker listener uses SASL. */
     public String user() {
         return user;
     }
@@ -147,7 +147,7 @@ public final class TopologySecurity {
         /**
          * Sets the user that nodes authenticate as. The default is {@code quorate}.
          *
-         * @param name a user
+         * @param name the user name
          * @return this builder
          */
         public Builder user(String name) {
@@ -160,10 +160,10 @@ public final class TopologySecurity {
         }
 
         /**
-         * Adds a super user, which bypasses ACLs, and enables the authorizer. The nodes' own principals must be super users. If not set,
-         * every client that can connect may perform any operation.
+         * Adds a super user, which bypasses ACLs, and enables the authorizer. The nodes' own principals must be super users. If no super
+         * user is added, every client that can connect may perform any operation.
          *
-         * @param principal such as {@code User:admin}
+         * @param principal the principal, such as {@code User:admin}
          * @return this builder
          */
         public Builder superUser(String principal) {

@@ -16,17 +16,17 @@ import java.util.regex.Pattern;
 
 /**
  * Decides whether clients can cut over from a source cluster to its mirror. It makes no requests: read both clusters first, with
- * {@code CutoverObserver}. A rule never passes if the data that it needs could not be read.
+ * {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that it needs could not be read.
  *
  * <p>Group positions are compared by record timestamp, so timestamps in a partition must not go backwards by more than the
  * {@linkplain Builder#repeatBudget repeat budget}. Record counts are also compared where possible. Immutable and thread-safe.
  */
 public final class CutoverCheck {
-    /** The topic configs ignored by default: MirrorMaker 2 does not replicate them, or a migration changes them on purpose. */
+    /** The topic configs ignored by default. Either MirrorMaker 2 does not replicate them, or a migration changes them on purpose. */
     public static final Set<String> MAY_DIFFER = Set.of(
             "min.insync.replicas", "leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
-    /** The topic configs that are compared even if inherited, because they determine which records are accepted and retained. */
+    /** The topic configs compared even if inherited from the broker, because they determine which records are accepted and retained. */
     public static final Set<String> COMPARED_CONFIGS = Set.of(
             "cleanup.policy",
             "compression.type",
@@ -66,7 +66,7 @@ public final class CutoverCheck {
      * @param source the observed source cluster
      * @param target the observed target cluster
      * @param rollback a backup of the source's committed offsets, kept for a rollback; empty if there is none
-     * @return an item for every rule
+     * @return a report with the result of every rule
      * @throws IllegalArgumentException if both are the same cluster
      */
     public CutoverReport check(SeenCluster source, SeenCluster target, Optional<ClusterBackup> rollback) {
@@ -141,7 +141,7 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets which topic configs are not compared. If not set, {@link #MAY_DIFFER}.
+         * Sets which topic configs are not compared. The default is {@link #MAY_DIFFER}.
          *
          * @param keys the Kafka config names; they replace the default set
          * @return this builder
@@ -166,7 +166,7 @@ public final class CutoverCheck {
         /**
          * Sets the principals whose ACLs are not compared, for example MirrorMaker's own. Default: none.
          *
-         * @param principals such as {@code User:mirror-maker}
+         * @param principals the principals, such as {@code User:mirror-maker}
          * @return this builder
          */
         public Builder principalsLeftOut(Set<String> principals) {
@@ -175,7 +175,7 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets how long the source's end offsets must stay unchanged before its producers count as stopped. If not set, 5 s.
+         * Sets how long the source's end offsets must stay unchanged before its producers count as stopped. The default is 5 s.
          *
          * @param least the minimum duration; must be positive
          * @return this builder
@@ -187,8 +187,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets how far behind its source position a group may resume on the target, measured by record timestamps. The group reads
-         * those records twice. If not set, 1 minute.
+         * Sets how far behind its source position a group may resume on the target, measured by record timestamps. The group reads the
+         * records between the two positions twice. The default is 1 minute.
          *
          * @param most the maximum duration; must be positive
          * @return this builder

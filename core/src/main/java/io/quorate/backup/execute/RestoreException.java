@@ -22,7 +22,7 @@ public final class RestoreException extends KafkaOperationException {
         this.result = result;
     }
 
-    /** {@return the result of the restore, with the outcome of each step; {@code null} after this exception is serialised} */
+    /** {@return the result of the restore, with the outcome of each step; {@code null} if this exception was deserialized} */
     public RestoreResult result() {
         return result;
     }

@@ -60,13 +60,13 @@ public final class RestoreObserver {
         return new RestoreObserver(new AdminCalls(admin, callTimeout), time, false);
     }
 
-    /** {@return an observer that assumes that the topic list is complete if its completeness cannot be verified} */
+    /** {@return an observer that treats the topic list as complete when it cannot verify that all topics are visible} */
     public RestoreObserver assumeAllTopicsVisible() {
         return new RestoreObserver(calls, time, true);
     }
 
     /**
-     * Reads the target once.
+     * Reads the state of the target cluster once.
      *
      * @param backup the backup to restore, which determines the logs and configs to read
      * @param options what the restore may do

@@ -32,7 +32,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds long-running and hanging transactions. It changes nothing in the cluster; use {@link TransactionChanges} to abort transactions.
+ * Finds long-running and hanging transactions. It changes nothing in the cluster; use {@link TransactionChanges} to abort transactions. The
+ * search has three steps:
  *
  * <ol>
  *   <li>An open transaction keeps the last stable offset below the high watermark. Both offsets are fetched for all partitions, at most
@@ -42,10 +43,10 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>Consumer groups are read only if a long-running or hanging transaction is found.
  * </ol>
  *
- * <p>Needs Kafka 3.0, {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without that {@code DESCRIBE} permission,
- * a transaction that no coordinator lists is {@code UNKNOWN}, not hanging. If a missing ACL prevents a read, the result normally includes a
- * {@link Gap} that describes the failed read. That gap is omitted when record timestamps show that the open transactions are too recent to
- * be reported anyway. If {@link Builder#openFor} is set, the gap is always included.
+ * <p>Requires Kafka 3.0 or later. The principal needs {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without
+ * that {@code DESCRIBE} permission, a transaction that no coordinator lists is {@code UNKNOWN}, not hanging. If a missing ACL prevents a
+ * read, the result normally includes a {@link Gap} that describes the failed read. That gap is omitted when record timestamps show that the
+ * open transactions are too recent to be reported anyway. If {@link Builder#openFor} is set, the gap is always included.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -93,9 +94,9 @@ public final class OpenTransactions {
     }
 
     /**
-     * Reads the open transactions once. Blocks for a few call timeouts at most.
+     * {@return the open transactions, sorted by topic, partition and first offset} The result is partial if some partitions could not be
+     * read. This method reads the cluster once, and blocks for a few call timeouts at most.
      *
-     * @return the transactions by partition, in order; partial if some partitions could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<OpenTransaction>> observe() {
@@ -116,7 +117,7 @@ public final class OpenTransactions {
      * Like {@link #observe()}, for a cluster whose topics you have just read.
      *
      * @param cluster the cluster, with its topics
-     * @return the transactions by partition, in order; partial if some partitions could not be read
+     * @return the transactions, sorted by topic, partition and first offset; partial if some partitions could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<OpenTransaction>> observe(ClusterState cluster) {
@@ -205,9 +206,9 @@ public final class OpenTransactions {
         /**
          * Sets the timeout of each call. The default is 10 s.
          *
-         * @param timeout more than zero
+         * @param timeout the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
@@ -221,9 +222,9 @@ public final class OpenTransactions {
          *
          * <p>The age of a hanging transaction is measured from the timestamp of its last record.
          *
-         * @param least more than zero
+         * @param least the minimum age of a reported transaction; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder openFor(Duration least) {
             this.openFor = Durations.positive("openFor", least);

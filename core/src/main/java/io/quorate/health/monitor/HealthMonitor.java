@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
+ * <p>The monitor behaves as follows:
+ *
  * <ol>
  *   <li>The last snapshot, liveness and readiness are available without blocking, whatever the state of the cluster.
  *   <li>Unknown state is never reported as healthy. A snapshot lists the data that could not be read, and the readiness check fails if the
@@ -42,11 +44,11 @@ import org.slf4j.LoggerFactory;
  *       of its data is.
  * </ol>
  *
- * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Once per
- * {@link HealthMonitorBuilder#logDirInterval logDirInterval}, the monitor reads the log dirs and checks whether ACLs hide any topics. Once
- * per {@link HealthMonitorBuilder#configInterval configInterval}, it reads configs, features, open transactions and the upload progress of
+ * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Once per {@link HealthMonitorBuilder#logDirInterval
+ * logDirInterval}, the monitor reads the log dirs and checks whether ACLs hide any topics. Once per
+ * {@link HealthMonitorBuilder#configInterval configInterval}, it reads configs, features, open transactions and the upload progress of
  * tiered storage. If a read of transactions or tiered storage fails or finds a problem, that read is repeated at the next poll. While the
- * problem lasts, the pause between these reads grows up to {@code logDirInterval}.
+ * problem lasts, the pause between these reads increases to a maximum of {@code logDirInterval}.
  *
  * <p>A monitor that is limited to {@linkplain HealthMonitorBuilder#topics named topics} reads neither transactions nor tiered storage. At
  * every poll, it reads the principal's permissions on the named topics. It also rereads the configs of each named topic that has an
@@ -108,29 +110,26 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Returns the last snapshot. Never waits.
-     *
-     * @return the snapshot; empty until the first poll has finished. If polls are slow, the snapshot may be old; see {@link #age}
+     * {@return the last snapshot; empty until the first poll has finished} If polls are slow, the snapshot may be old; see {@link #age}.
+     * Never waits.
      */
     public Optional<HealthSnapshot> latest() {
         return Optional.ofNullable(latest).map(Latest::snapshot);
     }
 
-    /** {@return the time since the poll of the last snapshot started; empty if there is no snapshot yet} Never waits. */
+    /** {@return the time since the start of the poll that produced the last snapshot; empty if there is no snapshot yet} Never waits. */
     public Optional<Duration> age() {
         return Optional.ofNullable(latest).map(last -> Duration.ofNanos(Math.max(0, time.nanos() - last.begun())));
     }
 
-    /** {@return the time between the starts of two polls} */
+    /** {@return the time between the starts of two consecutive polls} */
     public Duration pollInterval() {
         return settings.interval();
     }
 
     /**
-     * Returns whether the monitor itself works, regardless of the cluster. Use it for a liveness endpoint, whose failure restarts
-     * the application. Never waits.
-     *
-     * @return not ok if the monitor is closed, or its thread has ended or is stuck
+     * {@return whether the monitor itself works, regardless of the state of the cluster} The check fails if the monitor is closed, or if
+     * its thread has ended or is stuck. Use this method for a liveness endpoint, whose failure restarts the application. Never waits.
      */
     public ProbeAnswer liveness() {
         if (closed) {
@@ -148,10 +147,9 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Returns whether the cluster can be used, for a readiness endpoint. Never waits.
-     *
-     * @return not ok if there is no snapshot, if the last snapshot is older than three poll intervals, if
-     *     {@link HealthMonitorBuilder#readyWhile} rejects that snapshot, or if {@link #topicReadiness()} is {@code DOWN}
+     * {@return whether the cluster can be used} Use this method for a readiness endpoint. It never waits. The check fails if there is no
+     * snapshot, if the last snapshot is older than three poll intervals, if {@link HealthMonitorBuilder#readyWhile} rejects that snapshot,
+     * or if {@link #topicReadiness()} is {@code DOWN}.
      */
     public ProbeAnswer readiness() {
         Latest last = latest;
@@ -175,8 +173,8 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Returns whether the topics set with {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}. Never
-     * waits.
+     * {@return whether the topics set with {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}} The
+     * result is empty if the monitor was built without topics. Never waits.
      *
      * <p>The status is {@code UNKNOWN} before the first poll, and {@code DOWN} if the cluster is unreachable, the last snapshot is older
      * than three poll intervals, or the monitor is closed.
@@ -185,8 +183,6 @@ public final class HealthMonitor implements AutoCloseable {
      * {@code DOWN} if the principal had READ or WRITE at an earlier poll and has neither now. A topic is {@code UNKNOWN} if the principal
      * lost one of the two permissions and kept the other. It is also {@code UNKNOWN} if the principal never had either permission, because
      * the application's clients may use another principal.
-     *
-     * @return empty if the monitor was built without topics
      */
     public Optional<TopicReadiness> topicReadiness() {
         Latest last = latest;
@@ -241,7 +237,7 @@ public final class HealthMonitor implements AutoCloseable {
         listeners.remove(listener);
     }
 
-    /** Stops polling, closes the client and waits up to 10 s for the thread. Listeners get no further events. */
+    /** Stops polling, closes the client and waits up to 10 s for the monitor's thread to end. Listeners get no further events. */
     @Override
     public void close() {
         if (closed) {

@@ -45,7 +45,8 @@ public sealed interface BrokerAnswer {
      * The broker was not probed, because it currently leads no partition of the probe topic. This implies nothing about its latency.
      *
      * @param nodeId the broker
-     * @param reason the reason, for example that its partition is led by another broker until leaders are balanced again
+     * @param reason the reason, for example that the broker's partition of the probe topic is led by another broker until leaders are
+     *     balanced again
      */
     record LeadsNothing(int nodeId, String reason) implements BrokerAnswer {
         @Override

@@ -22,8 +22,8 @@ public interface TopicReassignment extends AutoCloseable {
      *
      * @param isDone whether every partition has as many replicas as declared
      * @param describe a human-readable summary of the completed and incomplete changes
-     * @param undone the reason for each topic that did not reach its declared replication factor; all other topics reached theirs. The map
-     *     is empty if all topics succeeded, or if it is unknown which topics succeeded
+     * @param undone the topics that did not reach their declared replication factor, each with the reason; all other topics reached theirs.
+     *     The map is empty if all topics succeeded, or if it is unknown which topics succeeded
      */
     record Result(boolean isDone, String describe, Map<String, String> undone) implements OperationResult {
         /** Copies the map. */
@@ -37,7 +37,7 @@ public interface TopicReassignment extends AutoCloseable {
         }
     }
 
-    /** {@return the reason for each topic that was refused at the start; the other topics proceed} */
+    /** {@return the topics that were refused when the reassignment started, each with the reason; the other topics are still reassigned} */
     default Map<String, String> refused() {
         return Map.of();
     }
@@ -67,7 +67,7 @@ public interface TopicReassignment extends AutoCloseable {
 
     /**
      * Detaches from the reassignment: brokers finish the moves in progress, and no new ones are started. Applying the same policies again
-     * completes the rest. Does nothing if the reassignment has ended.
+     * completes the remaining moves. Does nothing if the reassignment has ended.
      */
     @Override
     void close();

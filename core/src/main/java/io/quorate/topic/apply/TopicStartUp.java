@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A start-up check of topics, either finished or running in the background.
  *
- * <p>Thread-safe. Closing it stops the background attempts; changes are not rolled back.
+ * <p>Thread-safe. Closing the check stops any retries in the background. Changes that were already made are not rolled back.
  */
 public final class TopicStartUp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TopicStartUp.class);
@@ -63,7 +63,7 @@ public final class TopicStartUp implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** {@return a stage that completes after the last attempt, with the result or the failure} */
+    /** {@return a stage that completes after the check's last attempt, with the result or the failure} */
     public CompletionStage<ReconcileResult> completion() {
         return completion.minimalCompletionStage();
     }

@@ -20,13 +20,14 @@ public final class TopicPolicySettings {
     private TopicPolicySettings() {}
 
     /**
-     * Reads settings.
+     * Reads topic policies from the given settings.
      *
-     * @param settings {@code topics}, {@code rules}, {@code owns} and {@code clusterId}; each value is a map, a collection or a scalar that
-     *     is read as its string form
-     * @param places converts the path of keys to a setting into the name that users know. Error messages start with that name
+     * @param settings a map with the keys {@code topics}, {@code rules}, {@code owns} and {@code clusterId}. Each value is a map, a
+     *     collection or a scalar. Scalars are converted to strings
+     * @param places a function that names a setting in error messages. It receives the nested keys that lead to the setting, and returns
+     *     the name that users know. Each error message starts with that name
      * @return the policies
-     * @throws TopicPolicyFileException if the settings are invalid; lists every problem with the name of its setting
+     * @throws TopicPolicyFileException if the settings are invalid; the message lists every problem with the name of its setting
      */
     public static TopicPolicies read(Map<String, ?> settings, Function<List<String>, String> places) {
         return PolicyReader.read("the settings", List.of(new SettingValue(settings, List.of(), places)));

@@ -46,10 +46,12 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>A {@link ReassignmentExecutor} moves the replicas. It applies the concurrency limits and any throttle, and starts moves only while the
  * rest of the cluster is healthy. Each step observes the cluster first, skips completed changes, takes over the reassignments in flight,
- * and makes the remaining changes. So a run can be interrupted at any moment: planning again and running the new plan finishes the job.
- * Thread-safe. The caller owns {@code Admin} and must not close it before the run has ended.
+ * and makes the remaining changes. A run can therefore be interrupted at any moment. To finish an interrupted run, plan again and execute
+ * the new plan.
  *
- * <p>Needs Kafka 2.4, and KRaft 3.9 to add controllers to the quorum (KIP-853).
+ * <p>Requires Kafka 2.4 or later. Adding controllers to the quorum requires Kafka 3.9 or later in KRaft mode (KIP-853).
+ *
+ * <p>Thread-safe. The caller owns {@code Admin} and must not close it before the run has ended.
  */
 public final class DurabilityExecutor {
 
@@ -97,16 +99,16 @@ public final class DurabilityExecutor {
     }
 
     /**
-     * Starts a plan on a new thread. Changes the cluster: replicas, the voters of the quorum, {@code min.insync.replicas}, the order of
-     * replicas, leaders.
+     * Starts a plan on a new thread. The run may change replica assignments, the quorum's voters, {@code min.insync.replicas}, the order of
+     * replicas, and partition leaders.
      *
      * @param plan the plan to execute
-     * @return the handle
+     * @return a handle to the run
      * @throws PlanRejectedException if the plan has problems, or the retention or cleanup policy of a receiving broker would delete
      *     existing records. Also thrown if the plan {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal is not
      *     authorized to describe them all
      * @throws StalePlanException if the plan is for another cluster
-     * @throws io.quorate.claim.ClaimException if another tool has locked a node, or the locks cannot be read
+     * @throws io.quorate.claim.ClaimException if another tool has claimed a node, or the claims cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public DurabilityExecution start(DurabilityPlan plan) {
@@ -123,7 +125,7 @@ public final class DurabilityExecutor {
     }
 
     /**
-     * Resumes the unfinished run from the journal alone; see {@link io.quorate.reassignment.Reassignments#resumeDurability()}.
+     * Resumes the unfinished run from the plan in the journal; see {@link io.quorate.reassignment.Reassignments#resumeDurability()}.
      *
      * @return the run; empty if there is none
      */
@@ -239,7 +241,7 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Sets the clock. If not set, {@link Time#system()}.
+         * Sets the clock. The default is {@link Time#system()}.
          *
          * @param clock the clock
          * @return this builder
@@ -250,11 +252,11 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Sets how long a run may make no progress before it fails. If not set, 10 minutes.
+         * Sets how long a run may make no progress before it fails. The default is 10 minutes.
          *
-         * @param timeout more than zero
+         * @param timeout the timeout; must be positive
          * @return this builder
-         * @throws IllegalArgumentException if it is not more than zero
+         * @throws IllegalArgumentException if it is not positive
          */
         public Builder stallTimeout(Duration timeout) {
             replicas.stallTimeout(timeout);
@@ -265,9 +267,9 @@ public final class DurabilityExecutor {
          * Sets how many partitions are reassigned at the same time. If not set, the limit is 2,000 partitions, of which 500 may be larger
          * than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker.
          *
-         * @param partitions 1 or more
+         * @param partitions the number of partitions; must be at least 1
          * @return this builder
-         * @throws IllegalArgumentException if it is less than 1
+         * @throws IllegalArgumentException if the number is less than 1
          */
         public Builder partitionsInFlight(int partitions) {
             replicas.limits(
@@ -276,9 +278,10 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Sets how much each broker may send and receive for new replicas. If not set, nothing is throttled.
+         * Sets the rate at which each broker may send and receive data for new replicas. If not set, nothing is throttled.
          *
-         * @param rate above the write rate of the growing partitions times their new replication factor, or the copies may never end
+         * @param rate the throttle rate. It must exceed the rate of writes to the partitions that gain replicas, multiplied by their new
+         *     replication factor. Otherwise, the new replicas may never catch up
          * @return this builder
          */
         public Builder throttle(DataRate rate) {
@@ -289,7 +292,7 @@ public final class DurabilityExecutor {
         /**
          * Configures other settings of replica moves, such as the journal, the time window, the limits and a listener. A journal lets
          * another process restore the throttle configs after a crash. A time window applies to every step of the plan, not only to replica
-         * moves. If not set, the defaults of {@link ReassignmentExecutor} apply.
+         * moves. If this method is not called, the defaults of {@link ReassignmentExecutor} apply.
          *
          * @param more configures the builder of the executor that moves the replicas
          * @return this builder
@@ -300,9 +303,8 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Returns the executor.
+         * {@return the executor}
          *
-         * @return the executor
          * @throws IllegalArgumentException if the throttle is below the executor's minimum
          */
         public DurabilityExecutor build() {

@@ -20,11 +20,11 @@ import java.util.function.Consumer;
 
 /**
  * A file-based journal, with one directory per cluster, one file per plan, and one checksummed line per record. Records are flushed to disk
- * before each step. If a crash has truncated the last line, the next process that opens the journal removes that line. Any other damage is
- * an error.
+ * before each step of a reassignment. If a crash has truncated the last line, the next process that opens the journal removes that line.
+ * Any other damage is an error.
  *
  * <p>A lock on the file {@code lock} makes one process at a time the owner of a cluster's journal. The lock is released when the process
- * exits or is killed. The directory must be on a disk of this machine, or on a file system whose locks can be relied on.
+ * exits or is killed. The directory must be on a local disk, or on a file system whose locks can be relied on.
  *
  * <p>Thread-safe. Opening a cluster's journal while it is already open throws {@link JournalOwnershipException}.
  */
@@ -38,7 +38,7 @@ public final class FileJournal implements ReassignmentJournal {
     }
 
     /**
-     * Returns the journal in a directory.
+     * Returns a journal that is stored in the given directory.
      *
      * @param directory the root directory; it is created when the journal is opened
      * @return the journal

@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * Internal, public only for another package of Quorate: the state of a run, according to its journal. The moves themselves are not kept,
  * because there may be a million: read them with {@link JournalSession#replay}.
  *
- * <p>Not thread-safe. Feed it the records of one plan in order.
+ * <p>Not thread-safe. Pass the records of one plan to {@link #accept}, in order.
  */
 public final class JournalState implements Consumer<JournalRecord> {
     private final Map<Config, JournalRecord.ThrottlePreImage> throttles = new LinkedHashMap<>();
@@ -99,7 +99,7 @@ public final class JournalState implements Consumer<JournalRecord> {
         return isStored ? Optional.of(stored.toString()) : Optional.empty();
     }
 
-    /** {@return the throttle and the window, if they have changed since the plan was stored} */
+    /** {@return the run's throttle rate and the time window for its replica moves, if they have changed since the plan was stored} */
     public Optional<String> changedRates() {
         return changedRates;
     }
@@ -129,7 +129,7 @@ public final class JournalState implements Consumer<JournalRecord> {
         return begun.isPresent() && begun.get().partitions() == partitions;
     }
 
-    /** {@return the phase that the run was in: the last one entered; empty if none was} */
+    /** {@return the last phase that the run entered; empty if it has not entered any phase} */
     public Optional<String> phase() {
         return phase;
     }
@@ -144,14 +144,14 @@ public final class JournalState implements Consumer<JournalRecord> {
         return List.copyOf(throttles.values());
     }
 
-    /** {@return the original values of the cordons that may still need to be restored, in the order of their changes} */
+    /** {@return the original values of {@code cordoned.log.dirs} that may still need to be restored, in the order of their changes} */
     public List<JournalRecord.CordonPreImage> cordonsOwed() {
         return List.copyOf(cordons.values());
     }
 
     /**
-     * {@return whether the plan's records may be deleted} Deletion requires that the run has ended or never began, and that no throttle or
-     * cordon remains to be restored.
+     * {@return whether the plan's records may be deleted} Deletion requires that the run has ended or never began, and that no throttle
+     * config or {@code cordoned.log.dirs} value remains to be restored.
      */
     public boolean isSettled() {
         return (begun.isEmpty() || outcome.isPresent()) && throttles.isEmpty() && cordons.isEmpty();

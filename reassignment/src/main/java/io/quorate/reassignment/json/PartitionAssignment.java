@@ -74,7 +74,7 @@ public final class PartitionAssignment {
          *
          * @param topic the topic's name
          * @param partition the partition's number
-         * @return the bytes of one replica, or {@link ReplicaMap#UNKNOWN_SIZE}
+         * @return the size of one replica in bytes, or {@link ReplicaMap#UNKNOWN_SIZE}
          */
         long bytes(String topic, int partition);
     }
@@ -84,8 +84,8 @@ public final class PartitionAssignment {
      *
      * @param file the file
      * @return the assignment
-     * @throws IOException if it cannot be read
-     * @throws ReassignmentJsonException if it is not valid JSON of this format
+     * @throws IOException if the input cannot be read
+     * @throws ReassignmentJsonException if the input is not valid JSON of this format
      */
     public static PartitionAssignment read(Path file) throws IOException {
         try (InputStream in = TextFile.open(file)) {
@@ -94,15 +94,17 @@ public final class PartitionAssignment {
     }
 
     /**
-     * Reads JSON, or the current assignment in the output of {@code kafka-reassign-partitions} with {@code --generate} or
-     * {@code --execute}. If the output also contains a proposed assignment, this method ignores the proposal. If you then make a plan from
-     * {@link #targets}, the plan has a warning about the ignored proposal. If that plan would change nothing, it is refused. To read both
-     * assignments, use {@link GeneratedAssignments}.
+     * Reads an assignment from a stream. The input is either plain JSON or the text that {@code kafka-reassign-partitions} prints when it
+     * is run with {@code --generate} or {@code --execute}.
      *
-     * @param in UTF-8; read to its end and not closed
+     * <p>From the tool's output, this method reads only the current assignment, and ignores any proposed assignment. If a proposal was
+     * ignored, a plan made from {@link #targets} includes a warning, and is refused if it would change nothing. To read both assignments,
+     * use {@link GeneratedAssignments}.
+     *
+     * @param in a stream in UTF-8, which is read to its end but not closed
      * @return the assignment
-     * @throws IOException if it cannot be read
-     * @throws ReassignmentJsonException if it is not valid JSON of this format
+     * @throws IOException if the input cannot be read
+     * @throws ReassignmentJsonException if the input is not valid JSON of this format
      */
     public static PartitionAssignment read(InputStream in) throws IOException {
         return GeneratedAssignments.first(in);

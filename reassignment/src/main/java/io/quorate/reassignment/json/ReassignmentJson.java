@@ -41,7 +41,7 @@ public final class ReassignmentJson {
      *
      * @param plan the plan
      * @param out the output stream
-     * @throws IOException if it cannot be written
+     * @throws IOException if writing to the stream fails
      */
     public static void writePlan(ReassignmentPlan plan, OutputStream out) throws IOException {
         write(plan, plan.after(), logDirs(plan), out);
@@ -52,7 +52,7 @@ public final class ReassignmentJson {
      *
      * @param plan the plan
      * @param out the output stream
-     * @throws IOException if it cannot be written
+     * @throws IOException if writing to the stream fails
      */
     public static void writeRollback(ReassignmentPlan plan, OutputStream out) throws IOException {
         write(plan, plan.before(), Map.of(), out);
@@ -61,9 +61,9 @@ public final class ReassignmentJson {
     /**
      * Writes the assignment of all partitions.
      *
-     * @param cluster the cluster; with at least one partition
+     * @param cluster the cluster, which must have at least one partition
      * @param out the output stream
-     * @throws IOException if it cannot be written
+     * @throws IOException if writing to the stream fails
      */
     public static void writeAssignment(ReplicaMap cluster, OutputStream out) throws IOException {
         try (Entries entries = new Entries(out)) {
@@ -74,13 +74,14 @@ public final class ReassignmentJson {
     }
 
     /**
-     * Reads the {@code --topics-to-move-json-file} of {@code kafka-reassign-partitions}, for {@link
-     * io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics}: <code>{"version":1,"topics":[{"topic":"orders"}]}</code>.
+     * Reads the {@code --topics-to-move-json-file} of {@code kafka-reassign-partitions}, for use with
+     * {@link io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics}. The file has the form
+     * <code>{"version":1,"topics":[{"topic":"orders"}]}</code>.
      *
-     * @param file in UTF-8 or UTF-16
+     * @param file the file, in UTF-8 or UTF-16
      * @return the names, sorted; at least one
-     * @throws IOException if it cannot be read
-     * @throws IllegalArgumentException if it is not valid JSON of this format, names no topic, or names a topic twice
+     * @throws IOException if the file cannot be read
+     * @throws IllegalArgumentException if the file is not valid JSON of this format, names no topic, or names a topic twice
      */
     public static Set<String> readTopicsToMove(Path file) throws IOException {
         try (JsonParser json = JSON.createParser(TextFile.read(file))) {

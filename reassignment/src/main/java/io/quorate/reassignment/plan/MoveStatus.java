@@ -16,7 +16,7 @@ import java.util.Set;
 public enum MoveStatus {
     /** The partition is as it was before the move. */
     PENDING,
-    /** The partition is being reassigned to the move's target, by any client. */
+    /** The partition is being reassigned to the move's target, regardless of which client started the reassignment. */
     IN_FLIGHT,
     /** The partition has all target replicas. It may have more, unless the move lowers the replication factor. */
     DONE,

@@ -9,7 +9,7 @@ package io.quorate.reassignment.plan;
 public enum PlacementStrategy {
     /**
      * Spreads each topic's replicas and leaders over the brokers, so that every broker gets its share of busy and of idle topics. With
-     * {@link TrafficRates} it also balances the traffic. The default.
+     * {@link TrafficRates} it also balances the traffic. This is the default strategy.
      */
     SPREAD_TOPICS,
     /**
@@ -18,8 +18,8 @@ public enum PlacementStrategy {
      */
     TOTALS_ONLY,
     /**
-     * Balances the traffic, and copies as few bytes as it can. Disks and topics may stay uneven, so the balance lasts only until the
-     * traffic pattern changes. Needs {@link TrafficRates}.
+     * Balances the traffic, and copies as few bytes as it can. Disk usage and the replicas of each topic may remain unevenly distributed
+     * over the brokers, so the traffic balance lasts only until the traffic pattern changes. Needs {@link TrafficRates}.
      */
     TRAFFIC_ONLY
 }

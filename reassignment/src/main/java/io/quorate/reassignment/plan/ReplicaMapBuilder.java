@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Builds a {@link ReplicaMap}, topic by topic in alphabetical order, partition by partition. Not thread-safe.
+ * Builds a {@link ReplicaMap}. Add the topics in alphabetical order, and follow each topic with its partitions in order. Not thread-safe.
  *
  * <p>If a replica is on a broker that was not passed to {@link ReplicaMap#builder}, that broker is added as offline and without a rack.
  */
@@ -41,8 +41,8 @@ public final class ReplicaMapBuilder {
      * Begins the next topic.
      *
      * @param name the topic name, which must follow the previous topic's name in alphabetical order
-     * @param id its id; {@link Uuid#ZERO_UUID} where it is not known
-     * @param minInSyncReplicas its {@code min.insync.replicas}, or 0 where it is not known
+     * @param id its id; {@link Uuid#ZERO_UUID} if it is unknown
+     * @param minInSyncReplicas its {@code min.insync.replicas}, or 0 if it is unknown
      * @return this builder
      * @throws IllegalArgumentException if the name does not follow the previous topic's name
      */
@@ -56,9 +56,9 @@ public final class ReplicaMapBuilder {
     }
 
     /**
-     * Adds the next partition of the topic that was begun last.
+     * Adds the next partition of the current topic.
      *
-     * @param size the bytes of its largest replica, or {@link ReplicaMap#UNKNOWN_SIZE}
+     * @param size the size of the partition's largest replica in bytes, or {@link ReplicaMap#UNKNOWN_SIZE}
      * @param replicas node ids, the preferred leader first
      * @return this builder
      * @throws IllegalArgumentException if there is no replica, or a broker is listed twice
@@ -104,7 +104,7 @@ public final class ReplicaMapBuilder {
     /**
      * Marks a replica of the last added partition as out of sync. By default, all replicas are in the ISR.
      *
-     * @param position its position among the replicas, from 0
+     * @param position the zero-based position of the replica in the partition's replica list
      * @return this builder
      */
     public ReplicaMapBuilder outOfSync(int position) {
@@ -116,8 +116,8 @@ public final class ReplicaMapBuilder {
      * Sets the log dir of a replica of the last added partition. By default it is unknown, which matters only for brokers with several log
      * dirs.
      *
-     * @param position its position among the replicas, from 0
-     * @param place the index of the log dir among those of its broker, from 0
+     * @param position the zero-based position of the replica in the partition's replica list
+     * @param place the zero-based index of the log dir in the broker's list of log dirs
      * @return this builder
      * @throws IllegalArgumentException if the broker has no such log dir
      */
@@ -136,7 +136,7 @@ public final class ReplicaMapBuilder {
     /**
      * Marks a replica of the last added partition as being in a failed log dir, and therefore out of sync.
      *
-     * @param position its position among the replicas, from 0
+     * @param position the zero-based position of the replica in the partition's replica list
      * @return this builder
      */
     public ReplicaMapBuilder failedLogDir(int position) {

@@ -30,7 +30,7 @@ public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleE
 
     /**
      * Returns whether a partition may be copied without exceeding the throttle rate. The topic's throttled replica lists must be set, and
-     * every sending or receiving broker must have the rate. An offline sender is ignored, because it sends nothing.
+     * the throttle rate must be set on every sending or receiving broker. An offline sender is ignored, because it sends nothing.
      *
      * @param move the senders and receivers
      * @param onlineBrokers the brokers that are alive

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends numbered items through your application while injecting faults. An {@link Item} is a unit of test input, such as an order. The
  * faults crash the application, make its sends fail, and make brokers fail. The check reports which items were lost, duplicated or
- * reordered. Specify how to submit an item and how to read the output:
+ * reordered. This class is not thread-safe. Specify how to submit an item and how to read the output:
  *
  * <pre>{@code
  * DeliveryCheck.on(cluster)
@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  *         .assertOrderedByKey();
  * }</pre>
  *
- * <p>The application must forward every item to its output. Without {@link #application}, you must start the application before the check.
- * Not thread-safe.
+ * <p>The application must forward every item to its output. If {@link #application} is not set, you must start the application before you
+ * run the check.
  */
 public final class DeliveryCheck {
     private final TestCluster cluster;
@@ -76,7 +76,7 @@ public final class DeliveryCheck {
     @FunctionalInterface
     public interface Input {
         /**
-         * Submits an item, and returns when the application has accepted it. From then on it must not be lost.
+         * Submits an item, and returns when the application has accepted it. An accepted item must not be lost.
          *
          * @param item the item
          * @throws Exception if the item was not accepted, or the outcome is unknown. The item is then allowed to be missing from the output
@@ -90,7 +90,7 @@ public final class DeliveryCheck {
         /**
          * Performs the action, and blocks until it is complete.
          *
-         * @throws Exception if it failed, which ends the check
+         * @throws Exception if the action failed; the exception ends the check
          */
         void run() throws Exception;
     }
@@ -124,8 +124,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Submits items with any call, such as an HTTP request. The call must throw unless the item was accepted. Each key has its own thread
-     * that makes the calls. For a call that returns a future, use {@link #inputAsync}.
+     * Submits items with any call, such as an HTTP request. The call must throw unless the item was accepted. Each item has a key, and the
+     * check makes the calls from one thread per key. For a call that returns a future, use {@link #inputAsync}.
      *
      * @param input the call
      * @return this
@@ -142,16 +142,16 @@ public final class DeliveryCheck {
      * Submits items with a call that returns a future, such as {@code KafkaTemplate.send} or {@code Producer.send}. An item is accepted
      * when its future completes normally.
      *
-     * <p>If the future yields {@code RecordMetadata} or Spring's {@code SendResult}, the check keeps up to 32 items of a key in flight, to
+     * <p>If the future yields {@code RecordMetadata} or Spring's {@code SendResult}, the check keeps up to 32 items per key in flight, to
      * reveal a producer that reorders them. If the future yields another type and {@link #application} is set, the check first sends a
-     * trial burst of items without any fault. If the burst reaches the output in order, the check also keeps several items of a key in
-     * flight. In all other cases, an item is submitted only after the previous item of its key has completed.
+     * trial burst of items without any fault. If the burst reaches the output in order, the check then keeps several items per key in
+     * flight. In all other cases, an item is submitted only after the previous item with the same key has completed.
      *
      * <p>If the input sends from a thread pool, the pool itself can reorder items that are in flight together. Before the first fault, the
      * check reports such items as reordered only if one overtakes another by more than 250 ms. From the first fault on, the check ignores
      * their order, because any thread pool can reorder its sends during a fault.
      *
-     * @param input the call; made by one thread for each key
+     * @param input the call, which is made from one thread per key
      * @return this
      */
     public DeliveryCheck inputAsync(Function<Item, ? extends Future<?>> input) {
@@ -162,7 +162,7 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Writes each item to a topic, as a string, with the item's key and an idempotent producer.
+     * Writes each item to a topic as a string, using an idempotent producer. The record key is the item's key.
      *
      * @param topic the topic that the application reads
      * @param value creates the record's value
@@ -173,7 +173,7 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Writes each item to a topic, as a value of your own type, with the item's key and an idempotent producer.
+     * Writes each item to a topic as a value of your own type, using an idempotent producer. The record key is the item's key.
      *
      * @param <V> the type of the values
      * @param topic the topic that the application reads
@@ -200,11 +200,11 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Reads the output with any callback, such as a SQL query. It is called about ten times a second by one thread, and may fail
+     * Reads the output with any callback, such as a SQL query. The callback is called about ten times a second by one thread, and may fail
      * during faults.
      *
-     * @param ids returns the ids of all items in the output, as numbers or their text, in the order of their arrival and with their
-     *     duplicates. Other ids are ignored
+     * @param ids returns the ids of all items in the output, as numbers or strings, in order of arrival and including duplicates. Ids that
+     *     do not belong to an item of this check are ignored
      * @return this
      */
     public DeliveryCheck output(Callable<? extends Collection<?>> ids) {
@@ -213,11 +213,12 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Reads the committed records that the application adds to a topic, as strings. Call it again for each further topic in which an item
-     * may end up, such as a dead-letter topic. An item must appear in one of them, and is duplicated if it is in two.
+     * Reads the committed records that the application adds to a topic, as strings. Call this method again for each further topic in which
+     * an item may end up, such as a dead-letter topic. An item must appear in one of these topics, and counts as a duplicate if it appears
+     * in two.
      *
      * @param topic the topic that the application writes
-     * @param id returns the item's id, as a number or its text; null for a record that is not an item
+     * @param id returns the item's id, as a number or a string; null for a record that is not an item
      * @return this
      */
     public DeliveryCheck outputTopic(
@@ -232,7 +233,7 @@ public final class DeliveryCheck {
      * @param <V> the type of the values
      * @param topic the topic that the application writes
      * @param deserializer a configured deserializer; it is not closed
-     * @param id returns the item's id, as a number or its text; null for a record that is not an item
+     * @param id returns the item's id, as a number or a string; null for a record that is not an item
      * @return this
      */
     public <V> DeliveryCheck outputTopic(
@@ -273,8 +274,9 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Lets the check run the application as a child process. The check starts it, sends it SIGKILL in the middle of its work, starts it
-     * again, and terminates it afterwards, even on failure. The application must store its output outside its own process.
+     * Lets the check run the application as a child process. The check starts the process, kills it with SIGKILL while it is working, and
+     * restarts it. The process is terminated at the end, even if the check fails. The application must store its output outside its own
+     * process.
      *
      * <p>If the application exits by itself after the first fault, the check restarts it. After each exit, the check removes the members of
      * every consumer group that has appeared since the application first started. Therefore, start any other consumers before the check.
@@ -292,8 +294,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * States that two instances of the {@link #application} may run at once, so that {@link DeliveryFault#REDEPLOY_APPLICATION} starts the
-     * new one before it stops the old one. Give each instance its own ports, files and {@code transactional.id}, for example with
+     * Declares that two instances of the {@link #application} may run at once, so that {@link DeliveryFault#REDEPLOY_APPLICATION} starts
+     * the new one before it stops the old one. Give each instance its own ports, files and {@code transactional.id}, for example with
      * <code>${quorate.instance}</code>. If either instance exits, or the new instance joins no group, the check falls back to stopping and
      * starting the application, and the report says so.
      *
@@ -310,14 +312,14 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Adds an outage of a dependency, such as the application's database. The check stops the dependency, and waits for the application to
-     * stop retrying an item. This wait lasts at most 20 seconds or {@link #faultDuration}, whichever is longer. The outage then continues
-     * for at least {@link #faultDuration}. If the application does not resume its work afterwards, the check restarts it. The dependency is
-     * started again even if the check fails.
+     * Adds an outage of a dependency, such as the application's database. The check stops the dependency and keeps submitting items. It
+     * waits for the application to give up on an item that cannot be processed without the dependency. The timeout for this wait is the
+     * longer of 20 seconds and {@link #faultDuration}. The outage then continues for at least {@link #faultDuration}. If the application
+     * does not resume its work afterwards, the check restarts the application. The dependency is started again even if the check fails.
      *
-     * @param name its name in the report
-     * @param stopHook makes it unavailable
-     * @param startHook makes it available again, with its data
+     * @param name the name of the dependency in the report
+     * @param stopHook makes the dependency unavailable
+     * @param startHook makes the dependency available again, with its data intact
      * @return this
      */
     public DeliveryCheck dependency(String name, Hook stopHook, Hook startHook) {
@@ -334,12 +336,13 @@ public final class DeliveryCheck {
     /**
      * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}. Unlike a
      * crash, these hooks preserve in-memory state such as buffers and caches. The check then cannot show that the application survives a
-     * crash, so {@link DeliveryReport#assertConclusive} fails. Prefer {@link #application}. If the input reports offsets, as
-     * {@link #inputTopic} does, the report says whether the application committed offsets before their items reached the output. Such a
-     * commit is a bug, unless the application has stored the items, for example in an outbox.
+     * crash, so {@link DeliveryReport#assertConclusive} fails. Prefer {@link #application}.
+     *
+     * <p>If the input reports offsets, as {@link #inputTopic} does, the report says whether the application committed offsets before their
+     * items reached the output. Such a commit is a bug, unless the application has stored the items, for example in an outbox.
      *
      * @param stopHook stops the application, or at least its consumers
-     * @param startHook starts it again
+     * @param startHook starts the application again
      * @return this
      */
     public DeliveryCheck restartWith(Hook stopHook, Hook startHook) {
@@ -354,7 +357,7 @@ public final class DeliveryCheck {
      * {@link DeliveryFault#ABORTED_TRANSACTIONS}, skips any fault that does not apply, and lists the skipped faults in the report. If
      * {@link #application} is not set, see {@link DeliveryFault#FAILED_SENDS} for the conditions under which that fault runs.
      *
-     * @param faults the faults; pass none to run only the faults of {@link #fault} and {@link #dependency}
+     * @param faults the faults; pass none to run only the faults added with {@link #fault} and {@link #dependency}
      * @return this
      */
     public DeliveryCheck faults(DeliveryFault... faults) {
@@ -366,8 +369,8 @@ public final class DeliveryCheck {
     /**
      * Adds a fault of your own. Any fault that the action leaves active in {@link Faults} is undone after {@link #faultDuration}.
      *
-     * @param name its name in the report
-     * @param action injects it, for example {@code faults -> faults.killRack("b")}
+     * @param name the name of the fault in the report
+     * @param action injects the fault, for example {@code faults -> faults.killRack("b")}
      * @return this
      */
     public DeliveryCheck fault(String name, Consumer<Faults> action) {
@@ -388,7 +391,7 @@ public final class DeliveryCheck {
 
     /**
      * Sets the seed, which decides the order of the faults. The seed also decides which broker a fault affects if several brokers are
-     * equally busy. If not set, 1.
+     * equally busy. The default seed is 1.
      *
      * @param newSeed any number
      * @return this
@@ -399,9 +402,9 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how many keys the items have, and so how many threads make input calls. If not set, 8.
+     * Sets the number of distinct item keys, which is also the number of threads that submit items. The default is 8.
      *
-     * @param count 1 to 100
+     * @param count the number of keys, from 1 to 100
      * @return this
      */
     public DeliveryCheck keys(int count) {
@@ -411,9 +414,9 @@ public final class DeliveryCheck {
 
     /**
      * Sets the maximum number of items per second, over all keys. Short bursts may exceed this rate. The application must be able to
-     * process items faster than this rate. The check lowers the rate while the application catches up. If not set, 40.
+     * process items faster than this rate. The check lowers the rate while the application catches up. The default rate is 40.
      *
-     * @param rate 1 to 1,000
+     * @param rate the number of items per second, from 1 to 1,000
      * @return this
      */
     public DeliveryCheck itemsPerSecond(int rate) {
@@ -422,8 +425,9 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long a fault lasts. The duration applies to a frozen broker, to topics that are below min ISR or reject records, to an
-     * application or dependency that a hook has stopped, and to your own faults. If not set, 4 seconds.
+     * Sets how long a fault lasts. The default is 4 seconds. This setting determines how long a broker stays frozen, how long topics stay
+     * below min ISR, and how long topics reject records. It also determines how long an application or dependency stays down after a hook
+     * has stopped it, and how long your own faults stay active.
      *
      * @param duration a positive duration
      * @return this
@@ -434,9 +438,9 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long the application may take to deliver again after a fault or a rebalance, and how long the check waits for missing items
-     * after the last input. Raise it above the longest delay of the application's retries. If not set, 90 seconds. Without
-     * {@link #application}, the default wait for the first items is 30 seconds.
+     * Sets how long the application may take to resume delivering items after a fault or a rebalance, and how long the check waits for
+     * missing items after the last input. The timeout should exceed the application's longest retry delay. The default is 90 seconds.
+     * Without {@link #application}, the default wait for the first items is 30 seconds.
      *
      * <p>After some faults, the check restarts an application that has stopped delivering items. After failed sends, the check waits 8
      * seconds before the restart. After {@link DeliveryFault#BELOW_MIN_ISR} or a redeployment, the check waits for the full timeout, so
@@ -452,8 +456,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long the output must be unchanged at the end before it is verified. Raise it if a duplicate may come later than that. For
-     * missing items, the check waits up to {@link #timeout}. If not set, 10 seconds.
+     * Sets how long the output must be unchanged at the end before it is verified. The default is 10 seconds. Increase this time if a
+     * duplicate may arrive later than that. For missing items, the check waits up to {@link #timeout}.
      *
      * @param duration a positive duration
      * @return this
@@ -470,7 +474,7 @@ public final class DeliveryCheck {
      * @throws IllegalStateException if the configuration is incomplete
      * @throws WorkloadException if items do not pass through the application and the cluster before the first fault. It is also thrown if a
      *     hook fails, a client of the application uses another cluster, or the cluster does not show the effect of a fault
-     * @throws AssertionError if the application does not recover from a fault, or no traffic flowed during one
+     * @throws AssertionError if the application does not recover from a fault, or if no traffic flowed during a fault
      */
     public DeliveryReport run() {
         return CheckRun.run(cluster, List.of(this)).get(0).requireComplete();

@@ -16,7 +16,7 @@ import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jars of one Kafka release, enough to run its brokers. Nothing is looked up before {@link #jars()} or
+ * The jars of one Kafka release, enough to run its brokers. The jars are not located or downloaded until {@link #jars()} or
  * {@link #release()} is called.
  *
  * <p>Thread-safe.
@@ -41,7 +41,7 @@ public final class KafkaDistribution {
      * downloaded from the repositories and mirrors in Maven's user and global settings. Once the jars are cached, no network is needed. In
      * a Maven build, the settings, local repository and offline mode of that build apply. The system properties
      * {@code quorate.maven.settings} (a {@code settings.xml}), {@code maven.repo.local} and {@code quorate.maven.offline} ({@code true} or
-     * {@code false}) take precedence.
+     * {@code false}) override the Maven configuration.
      *
      * @param version a release, such as {@code 3.9.2}
      * @return that release
@@ -91,9 +91,8 @@ public final class KafkaDistribution {
     }
 
     /**
-     * Returns the jars, in the order of the class path. The first call may download them.
+     * {@return the jars, in class path order} The first call may download them.
      *
-     * @return the jars
      * @throws DistributionException if they cannot be found or downloaded
      */
     public synchronized List<Path> jars() {
@@ -104,9 +103,8 @@ public final class KafkaDistribution {
     }
 
     /**
-     * Returns the release. For a directory of jars it is read from the {@code kafka-clients} jar.
+     * {@return the Kafka release} For a directory of jars, the release is read from the {@code kafka-clients} jar.
      *
-     * @return the number of the release
      * @throws DistributionException if the jars are unavailable, or their release cannot be determined
      */
     public synchronized KafkaRelease release() {

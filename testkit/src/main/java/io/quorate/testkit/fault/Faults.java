@@ -199,7 +199,8 @@ public final class Faults implements AutoCloseable {
     /**
      * Moves the leadership of all partitions that a node leads to other in-sync replicas. To clients this looks like a controlled shutdown,
      * but the node keeps running. This method reorders the replicas with {@code alterPartitionReassignments} and then calls
-     * {@code electLeaders}. It uses only the admin client, so it also works on clusters from {@link TestCluster#connect}. Needs Kafka 2.4.
+     * {@code electLeaders}. It uses only the admin client, so it also works on clusters from {@link TestCluster#connect}. Requires Kafka
+     * 2.4 or later.
      *
      * @param target the node
      * @return a fault that restores the replica order and the preferred leaders when closed
@@ -212,9 +213,9 @@ public final class Faults implements AutoCloseable {
     /**
      * Throttles all clients that have no quota of their own. The limit is set as {@code producer_byte_rate} and {@code consumer_byte_rate},
      * and applies to each client id on each broker. This method uses only the admin client, so it also works on clusters from
-     * {@link TestCluster#connect}. The quotas take a moment to reach each broker. Needs Kafka 2.6.
+     * {@link TestCluster#connect}. The quotas take a moment to reach each broker. Requires Kafka 2.6 or later.
      *
-     * @param bytesPerSecond at least 1
+     * @param bytesPerSecond the quota; must be at least 1
      * @return a fault, not specific to a node, that restores the previous quotas when closed
      */
     public Fault throttleClients(long bytesPerSecond) {
@@ -234,7 +235,7 @@ public final class Faults implements AutoCloseable {
     /**
      * Undoes all active faults in reverse order. New faults can be injected afterwards.
      *
-     * @throws FaultException if some could not be undone
+     * @throws FaultException if a fault could not be undone
      */
     public void undo() {
         close();

@@ -7,24 +7,20 @@ import java.util.Optional;
 public enum SecurityKind {
     /** Plaintext, without authentication. */
     NONE,
-    /** {@link Security#tls()}. */
+    /** TLS, as configured by {@link Security#tls()}. */
     TLS,
-    /** {@link Security#mutualTls()}. */
+    /** Mutual TLS, as configured by {@link Security#mutualTls()}. */
     MUTUAL_TLS,
-    /** {@link Security#saslScram()}. */
+    /** SASL/SCRAM, as configured by {@link Security#saslScram()}. */
     SASL_SCRAM,
     /** {@link Security#saslScram()} over TLS. */
     SASL_SCRAM_OVER_TLS,
-    /** {@link Security#saslPlain()}. */
+    /** SASL/PLAIN, as configured by {@link Security#saslPlain()}. */
     SASL_PLAIN,
     /** {@link Security#saslPlain()} over TLS. */
     SASL_PLAIN_OVER_TLS;
 
-    /**
-     * Returns the corresponding security configuration.
-     *
-     * @return the configuration, or empty for {@code NONE}
-     */
+    /** {@return the corresponding security configuration, or empty for {@code NONE}} */
     public Optional<Security> security() {
         return switch (this) {
             case NONE -> Optional.empty();

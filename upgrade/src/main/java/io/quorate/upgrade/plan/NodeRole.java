@@ -7,7 +7,10 @@ public enum NodeRole {
     CONTROLLER,
     /** A controller and a broker in one process. */
     COMBINED,
-    /** A broker without the KRaft controller role. In ZooKeeper mode every node has this role, including the elected controller. */
+    /**
+     * A broker without the KRaft controller role. In ZooKeeper mode every node has the role {@code BROKER}, including the elected
+     * controller.
+     */
     BROKER;
 
     /** {@return whether a node with this role is a KRaft controller, either dedicated or combined} */

@@ -20,8 +20,8 @@ public final class UpgradeRunReport {
      * Returns the report of a run.
      *
      * @param plan the plan that was executed
-     * @param results the result of each part, in this order: the rolling restarts, the finalization, the rollback. At least one result is
-     *     required
+     * @param results the result of each part of the upgrade, in this order: the rolling restarts, the finalization, the rollback. At least
+     *     one result is required
      * @return the report
      * @throws IllegalArgumentException if there is no result
      */
@@ -38,10 +38,8 @@ public final class UpgradeRunReport {
     }
 
     /**
-     * Returns the report as an HTML page. The page shows the outcome with its reasons, the warnings, and the plan. It also shows when each
-     * node stopped, caught up and completed its restart.
-     *
-     * @return a self-contained HTML document
+     * {@return the report as a self-contained HTML page} The page shows the outcome with its reasons, the warnings, and the plan. It also
+     * shows when each node stopped, caught up and completed its restart.
      */
     public String html() {
         return new RunPage(plan, results).write();

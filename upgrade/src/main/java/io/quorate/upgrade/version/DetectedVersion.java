@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<KafkaVersion> exact, String evidence) {
     /**
-     * Checks that the parts agree.
+     * Checks that the exact version is consistent with the minor release.
      *
      * @throws IllegalArgumentException if {@code exact} does not belong to the minor release {@code line}
      */
@@ -38,7 +38,7 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
     }
 
     /**
-     * Returns an exact version, as reported by a source with access to the node's files.
+     * Returns an exact version, which was determined from the node's files.
      *
      * @param nodeId the node
      * @param version the release

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param id the issue id, for example {@code KAFKA-15353}
  * @param instead the first release with the fix
  * @param what a description of the bug
- * @param upgradeFromBefore if present, only upgrades from a release older than this one are affected; if empty, every cluster is affected
+ * @param upgradeFromBefore if present, only upgrades from a release older than this value are affected; if empty, every cluster is affected
  */
 public record KnownIssue(
         KafkaVersion from,
@@ -64,7 +64,7 @@ public record KnownIssue(
      *
      * @param version the release
      * @param in whether the cluster uses ZooKeeper or KRaft
-     * @return {@code true} if it is affected
+     * @return {@code true} if the issue applies
      */
     public boolean concerns(KafkaVersion version, Era in) {
         return version.isAtLeast(from) && to.isAtLeast(version) && era.orElse(in) == in;
@@ -75,9 +75,9 @@ public record KnownIssue(
      *
      * @param oldest the oldest release that any node runs, or empty if unknown. An unknown release is assumed to be old enough to be
      *     affected
-     * @param target the release
+     * @param target the target release of the upgrade
      * @param in whether the cluster uses ZooKeeper or KRaft
-     * @return {@code true} if it is affected
+     * @return {@code true} if the issue applies
      */
     public boolean concerns(Optional<ReleaseLine> oldest, KafkaVersion target, Era in) {
         boolean onTheWay = upgradeFromBefore.isEmpty()
