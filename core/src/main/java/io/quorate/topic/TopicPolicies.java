@@ -114,7 +114,8 @@ public final class TopicPolicies {
 
     /**
      * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, the result omits rules that
-     * apply to only some of the owned names.
+     * apply to only some of the owned names. If several merged declarations have rules for all topics, validation checks all of those
+     * rules, but this method returns only the first declaration's rules, and only they are written to a policy file.
      */
     public TopicRules rules() {
         return scopes.stream()

@@ -265,7 +265,8 @@ public final class DurabilityExecutor {
 
         /**
          * Sets how many partitions are reassigned at the same time. If not set, the limit is 2,000 partitions, of which 500 may be larger
-         * than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker.
+         * than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker. This method replaces all
+         * {@code AdmissionLimits} that were set earlier through {@link #replicas}.
          *
          * @param partitions the number of partitions; must be at least 1
          * @return this builder

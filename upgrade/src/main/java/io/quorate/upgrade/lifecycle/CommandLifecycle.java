@@ -72,6 +72,8 @@ import java.util.stream.Stream;
  *   <li>{@code clusterId=}: the cluster id in {@code meta.properties}. The checks before a run use this value.
  *   <li>{@code releases=}: the comma-separated versions that can be installed. The checks before a run use this value.
  * <li>{@code obstacle.VERSION=}: the reason why that version cannot be installed.
+ * <li>{@code java=}: the major Java version that the next start will use. If it is unknown, {@code runningJava=} can give the version of
+ *     the running process.
  * <li>{@code storage=empty}: the controller has no metadata log. The rollback of a KRaft migration does not start such a controller.
  * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. See {@link #hostLimits}.
  * <li>{@code warning.NAME=}: a problem that may occur during a restart.
