@@ -39,9 +39,9 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         OTHER_RIGHT(Risk.NONE),
         /** A declared quota is not set, and setting it would not tighten any client's effective limit. */
         MISSING_LIMIT(Risk.SAFE),
-        /** The quota is lower than declared. */
+        /** A quota in the cluster is lower than its declared value. */
         LOW_LIMIT(Risk.SAFE),
-        /** The quota is higher than declared; lowering it may throttle clients that are currently within it. */
+        /** A quota in the cluster is higher than its declared value. Lowering it may throttle clients that are not throttled now. */
         HIGH_LIMIT(Risk.AVAILABILITY),
         /** An owned entity has an undeclared quota. */
         UNDECLARED_LIMIT(Risk.UNKNOWN_OWNER),

@@ -20,10 +20,10 @@ import java.util.TreeSet;
  * directly.
  *
  * <p>For a stop to be safe, every partition must keep a leader and at least {@code min.insync.replicas} in-sync replicas. A majority of the
- * voters must stay caught up. To stop a voter in a quorum of five or more, one voter more than a majority must stay caught up. No other
- * node may be down, and no other tool may have locked a node with a {@link io.quorate.cluster.Claim}. The stop is unsafe if any of these
- * conditions could not be checked. If a set of running nodes is safe to stop, so is every subset. If the broker configs show that the
- * cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is not checked.
+ * voters must stay caught up. If a voter is to be stopped and the quorum has five or more voters, a majority plus one must stay caught up
+ * (for example, four of five). All other nodes must be running. There must be no {@link io.quorate.cluster.Claim} by another tool on any
+ * node. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is safe to stop, so is every subset.
+ * If the broker configs show that the cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is not checked.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
@@ -34,18 +34,18 @@ import java.util.TreeSet;
  * and has a replica on those nodes makes the stop unsafe, because the stop would delay its recovery. Four cases need explanation:
  *
  * <ul>
- *   <li><b>Another broker is fenced</b>, or has not followed the metadata log for 5 s: the stop is unsafe, even if that broker shares no
- *       partition with the nodes to be stopped. A rolling restart usually applies the same change to each node, and the first node that
- *       does not come back is the only sign that the change is bad. With {@code min.insync.replicas=1}, a check of the ISRs alone would let
- *       the restart take down further nodes. Pass a broker that is down on purpose as {@code alreadyDown}, and unregister one that is
- *       permanently lost.
+ *   <li><b>Another broker is fenced</b>, or is more than 5 s behind in fetching the metadata log: the stop is unsafe, even if that broker
+ *       shares no partition with the nodes to be stopped. A rolling restart usually applies the same change to each node, and the first
+ *       node that does not come back is the only sign that the change is bad. With {@code min.insync.replicas=1}, a check of the ISRs alone
+ *       would let the restart take down further nodes. Pass a broker that is down on purpose as {@code alreadyDown}, and unregister one
+ *       that is permanently lost.
  *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Five voters are meant to tolerate
  *       two failures, and the restart would leave no margin. The lagging voter either catches up within seconds or needs attention.
  *       {@link AvailabilityPolicy.QuorumRule#MAJORITY} accepts a bare majority in any quorum.
- *   <li><b>A topic disappears during the observation</b>: the topic's missing configs make the stop unsafe only if the topic has a replica
- *       on the nodes to be stopped. If the topic was listed but could not be described, the stop is unsafe. A topic that was just deleted
- *       is indistinguishable from one that was just created, and a new topic may have its only replica on those nodes. Observe the cluster
- *       again.
+ *   <li><b>A topic disappears during the observation</b>: the result depends on how much was read. If the topic was described but its
+ *       configs could not be read, the stop is unsafe only if the topic has a replica on the nodes to be stopped. If the topic was listed
+ *       but could not be described, the stop is always unsafe. The reason is that a topic that was just deleted is indistinguishable from
+ *       one that was just created, and a new topic may have its only replica on those nodes. Observe the cluster again.
  *   <li><b>The node is already down</b>: the stop is safe if the other nodes are healthy, because the node is in no ISR.
  * </ul>
  */

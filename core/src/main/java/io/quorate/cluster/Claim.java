@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A marker by which a tool announces to other tools that it is working on a cluster. A claim covers the whole cluster, some nodes, or a
- * role. A role is a name that only one tool may claim at a time. The tool that acquired a claim is its holder. A claim ends when its holder
- * releases it or stops renewing it. Immutable. {@code Quorate.claims()} acquires and reads claims. The factory methods here are for tests.
+ * role. A role is a name that only one tool can claim at a time; it is unrelated to Kafka's {@code process.roles}. The tool that acquired a
+ * claim is its holder. A claim ends when its holder releases it or stops renewing it. Immutable. {@code Quorate.claims()} acquires and
+ * reads claims. The factory methods here are for tests.
  */
 public final class Claim {
     /** The topic that stores claims. Claims are enabled on a cluster if this topic exists. */

@@ -122,7 +122,7 @@ public final class Partition {
 
     /**
      * Returns the {@code min.insync.replicas} that the broker enforces. Since Kafka 3.7, the broker caps the configured value at the number
-     * of replicas. {@link MinIsr#required} also covers older brokers.
+     * of replicas. If the broker may be older than 3.7, use {@link MinIsr#required} instead.
      *
      * @param minInSyncReplicas the configured value
      * @return the smaller of {@code minInSyncReplicas} and the number of replicas

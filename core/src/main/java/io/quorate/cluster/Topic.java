@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The observed state of a topic and its partitions.
  *
- * <p>Immutable. Partitions are kept in arrays; {@link #partition(int)} and {@link #partitions()} create objects on demand, so retain the
- * topic rather than its partitions.
+ * <p>Immutable. Partitions are kept in arrays; {@link #partition(int)} and {@link #partitions()} create objects on demand. To save memory,
+ * keep a reference to the topic rather than to those objects.
  */
 public final class Topic {
     private final String name;

@@ -50,7 +50,7 @@ public final class ConfigPlan implements Plan {
 
     /**
      * The effect of a plan on one config: the effective value before and after the change. A topic has several effects for one config if
-     * its brokers' defaults differ. Immutable.
+     * the brokers have different defaults for that config. Immutable.
      */
     public static final class Effect {
         private final String subject;
@@ -175,7 +175,7 @@ public final class ConfigPlan implements Plan {
                 basis, effects, Stream.concat(more.stream(), refusals.stream()).toList(), notes);
     }
 
-    /** {@return a human-readable plan} Resources with the same effect share one line, which names up to ten of them. */
+    /** {@return a human-readable plan} Resources with the same effect share one line. Each line names at most ten resources. */
     @Override
     public String describe() {
         String subject = Resources.subject(resource());

@@ -31,8 +31,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * }</pre>
  *
  * <p>Reading needs {@code DESCRIBE_CONFIGS} and changes need {@code ALTER_CONFIGS}. Topic and group configs need these ACLs on the topic or
- * group; all other configs need them on the cluster. Changing configs needs Kafka 2.3 or later. Loggers need Kafka 2.4 or later, and client
- * metrics need 3.7 or later. Group configs need 4.0 or later on both the brokers and the client.
+ * group; all other configs need them on the cluster. Changing configs needs Kafka 2.3 or later. Logger configs need Kafka 2.4 or later, and
+ * client metrics configs need 3.7 or later. Group configs need 4.0 or later on both the brokers and the client.
  *
  * <p>Every method that calls the cluster throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted. A read
  * that needs the list of brokers throws {@link io.quorate.observe.ClusterObservationException} if no broker responds. This class is
@@ -51,17 +51,19 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <p>Quorate refuses a new default if one of Kafka's internal topics could lose data by inheriting it. If the configs of an internal topic
  * cannot be read, Quorate assumes that the topic inherits the default. However, Quorate cannot recognize an internal topic that the
- * principal cannot describe at all. In that case, the default is applied if you pass {@code Risk.DATA_LOSS} to {@link #apply}.
+ * principal cannot describe at all. Such a topic is therefore not protected by this refusal: if you pass {@code Risk.DATA_LOSS} to
+ * {@link #apply}, the new default is applied.
  *
  * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days.
  * The reset affects a broker whose properties file sets these times in hours or minutes (KAFKA-17584). To prevent this, the plan also sets
  * {@code log.retention.ms} and {@code log.roll.ms} to the durations now in effect, and says so in a note. If the plan sets these two
- * configs on individual brokers, they are written before the requested change. They remain set if that change fails or is undone.
+ * configs on individual brokers, they are written before the requested change. The two configs remain set even if the requested change
+ * fails or is undone.
  *
- * <p>A keystore or truststore location is written even if it is unchanged, so that the broker reloads the file. The plan reports no risk
- * for such a reload. Quorate first asks the broker to validate the file. The validation request uses an equivalent path that contains
- * {@code /./}, because a broker validates the file only if the path has changed. Any other change to that broker's configs also triggers a
- * reload.
+ * <p>If an update sets a keystore or truststore location, Quorate writes the location even if it is unchanged, so that the broker reloads
+ * the file. The plan reports no risk for such a reload. Quorate first asks the broker to validate the file. The validation request uses an
+ * equivalent path that contains {@code /./}, because a broker validates the file only if the path has changed. Note that a broker also
+ * reloads the file when any of its other configs is changed.
  */
 public final class Configs {
     private final AdminCalls calls;
@@ -173,7 +175,7 @@ public final class Configs {
     }
 
     /**
-     * Plans a change, and lets the brokers validate it. Changes nothing.
+     * Plans a change, and asks the brokers to validate it. Changes nothing.
      *
      * @param change the configs to set and remove
      * @return the effective values before and after, the risks, and any reasons why the change is refused

@@ -24,7 +24,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param type classic or consumer (KIP-848); unknown if the brokers do not report it (before Kafka 3.8)
  * @param phase the group state
  * @param members the number of members; empty if the group could not be described
- * @param partitions the partitions for which the group has committed an offset, or that are assigned to its members, sorted
+ * @param partitions the partitions for which the group has committed an offset, or that are assigned to its members. The map is sorted by
+ *     topic and partition
  * @param assignedTopics the topics currently assigned to its members; empty if the group could not be described
  */
 public record ConsumerGroup(
@@ -101,9 +102,7 @@ public record ConsumerGroup(
     }
 
     /**
-     * Returns the state as Kafka's {@code GroupState}.
-     *
-     * @return the state
+     * {@return the state as Kafka's {@code GroupState}}
      * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which has no {@code GroupState}
      */
     @Deprecated

@@ -21,8 +21,8 @@ public sealed interface ResetTarget {
      * Commits the group's current offsets again. The new commit keeps the offsets from expiring in two kinds of group: groups that use
      * {@code group.protocol=consumer}, and groups that commit offsets but have never had members. The offsets of a classic group that had
      * members still expire {@code offsets.retention.minutes} after the last member left. For such a group, the {@link ResetPlan} includes a
-     * note about the expiry. An offset outside the log is kept and noted in the plan, unless the request uses
-     * {@link ResetRequest.OutOfRange#CLAMP}.
+     * note about the expiry. Unless the request uses {@link ResetRequest.OutOfRange#CLAMP}, an offset that is out of range is committed
+     * unchanged, and the plan includes a note about it.
      */
     record Current() implements ResetTarget {}
 

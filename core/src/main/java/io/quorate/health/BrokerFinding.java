@@ -11,10 +11,11 @@ import java.util.List;
  * Health findings about brokers.
  *
  * <p>The health check distinguishes a controlled shutdown from a crash by the time at which the broker last fetched the metadata log. A
- * monitor recognizes a controlled shutdown only if it polls within half of {@code broker.session.timeout.ms} after the shutdown.
+ * monitor recognizes a controlled shutdown only if it polls soon after the shutdown, before half of {@code broker.session.timeout.ms} has
+ * elapsed.
  *
- * <p>A restarting broker is still reported as missing. If the cluster uses ZooKeeper or is older than Kafka 4.0, a broker that is down is
- * reported as "not registered".
+ * <p>A broker is reported as missing even if it is only restarting. If the cluster uses ZooKeeper or is older than Kafka 4.0, a broker that
+ * is down is reported as "not registered".
  */
 public sealed interface BrokerFinding extends HealthFinding {
     /**

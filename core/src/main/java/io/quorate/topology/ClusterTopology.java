@@ -82,16 +82,15 @@ public final class ClusterTopology {
      *
      * @param clusterId the permanent id of the cluster; {@link #randomClusterId()} generates one
      * @return the builder
-     * @throws IllegalArgumentException if the id is not a valid Kafka UUID. This check is stricter than brokers, which accept any string
+     * @throws IllegalArgumentException if the id is not a valid Kafka UUID. Brokers are less strict and accept any string
      */
     public static ClusterTopologyBuilder builder(String clusterId) {
         return new ClusterTopologyBuilder(clusterId);
     }
 
     /**
-     * Generates a cluster id, as {@code kafka-storage random-uuid} does. Store it: the id of a cluster never changes.
-     *
-     * @return an id of 22 characters
+     * {@return a new cluster id of 22 characters} The id is generated in the same way as by {@code kafka-storage random-uuid}. Store it,
+     * because the id of a cluster never changes.
      */
     public static String randomClusterId() {
         return Uuid.randomUuid().toString();
@@ -100,7 +99,8 @@ public final class ClusterTopology {
     /**
      * Derives the topology of a running cluster from what its brokers report: nodes, roles, racks, the listener that was used to connect,
      * the quorum and the durability defaults. The result omits secrets, controller-only settings, and listeners that serve clients in other
-     * networks. Therefore, do not generate files from it. Instead, pass it to {@link #changeFrom} of a declared topology.
+     * networks. Therefore, do not generate files from it. Instead, call {@link #changeFrom} on a declared topology, and pass the result of
+     * this method as the argument.
      *
      * @param state the observed state, with brokers, quorum, features and broker configs
      * @return the topology
@@ -265,7 +265,8 @@ public final class ClusterTopology {
      *
      * @param namespace the Kubernetes namespace
      * @return the new topology
-     * @throws IllegalArgumentException if a rack cannot be part of a Kubernetes resource name, or a node is known to run at another address
+     * @throws IllegalArgumentException if a rack cannot be part of a Kubernetes resource name, or if a node is known to run at an address
+     *     other than the DNS name of its pod
      */
     public ClusterTopology inPods(String namespace) {
         return Pods.withHosts(this, namespace);
@@ -353,8 +354,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal method that checks that generated files, which name the initial voters, cannot bootstrap a second quorum in a running
-     * cluster. It is public only because another Quorate package uses it.
+     * Internal method that checks that the initial voters named in generated files cannot bootstrap a second quorum in a running cluster.
+     * This method is public only because another Quorate package uses it.
      *
      * @throws IllegalArgumentException if this topology was read from a running cluster, and controllers were then added to the topology
      */
@@ -413,7 +414,7 @@ public final class ClusterTopology {
      *
      * @param next the release, such as {@code 4.4.0}
      * @return the new topology
-     * @throws IllegalArgumentException if that release does not support a property or the quorum of this topology
+     * @throws IllegalArgumentException if that release does not support this topology's quorum kind or one of its properties
      */
     public ClusterTopology withRelease(String next) {
         return toBuilder().release(next).build();

@@ -53,8 +53,8 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  *
  * <p>If an existing DENY entirely overrides a new ALLOW, the ALLOW is still created, but the result is a failure.
  *
- * <p>A password that ends with a line break is refused. Any other password is stored, even if no listener has its mechanism enabled.
- * Passwords never appear in results or logs.
+ * <p>A password that ends with a line break is refused. Any other password is stored, even if no listener has the password's SCRAM
+ * mechanism enabled. Passwords never appear in results or logs.
  */
 public final class AccessOperations {
     private final AdminCalls calls;
@@ -86,7 +86,8 @@ public final class AccessOperations {
     }
 
     /**
-     * Names the caller, so that no change locks it out. Kafka does not tell a client its own principal.
+     * Specifies the caller, which is the principal that the admin client logs in as, so that no change locks that principal out. This is
+     * necessary because Kafka does not tell a client its own principal.
      *
      * @param who the principal that the client logs in as
      * @return a copy that protects that caller
@@ -112,7 +113,7 @@ public final class AccessOperations {
      * @param filter selects the ACLs; with {@code PatternType.MATCH}, it selects all ACLs that apply to a name, including prefixed and
      *     wildcard ACLs
      * @return the ACLs, sorted by their text
-     * @throws io.quorate.error.ClusterReadException if they could not be read, for example without an authorizer
+     * @throws io.quorate.error.ClusterReadException if they could not be read, for example because the cluster has no authorizer
      */
     public List<AclBinding> listAcls(AclBindingFilter filter) {
         if (filter.isUnknown()) {
@@ -139,8 +140,8 @@ public final class AccessOperations {
 
     /**
      * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. For
-     * each principal and resource, at least one of the given ACLs must exist. Otherwise, applying the plan reports a failure, because a
-     * name may be misspelled.
+     * each principal and resource, at least one of the given ACLs must exist. Otherwise, applying the plan reports a failure, so that a
+     * misspelled name is not mistaken for revoked access.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept
@@ -151,7 +152,7 @@ public final class AccessOperations {
     }
 
     /**
-     * Plans to remove the ACLs that match a filter now. Needs the same consents as {@link #planRemove(Collection, AccessConsent...)}.
+     * Plans to remove the ACLs that currently match a filter. Needs the same consents as {@link #planRemove(Collection, AccessConsent...)}.
      * Changes nothing. If no ACL matches, applying the plan reports a failure, so that a misspelled filter is not mistaken for revoked
      * access.
      *
@@ -217,7 +218,7 @@ public final class AccessOperations {
     /**
      * Creates or replaces a password. A new password gets 4,096 iterations, which is Kafka's default. A replaced password keeps its
      * iteration count. Your consent is required to replace the password of the {@linkplain #as caller}, or a password that brokers
-     * {@linkplain #brokersLogInAs may log in with}.
+     * {@linkplain #brokersLogInAs might be using to log in}.
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism; each has its own password
@@ -251,8 +252,8 @@ public final class AccessOperations {
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism
-     * @param accepted the risks that you accept. {@link Risk#AVAILABILITY} is needed if brokers may log in with this credential and their
-     *     users were not named with {@link #brokersLogInAs}
+     * @param accepted the risks that you accept. {@link Risk#AVAILABILITY} is needed if brokers might be using this credential to log in
+     *     and their users were not named with {@link #brokersLogInAs}
      * @return a success if the credential existed and is no longer listed
      * @throws IllegalArgumentException if the name is blank or the mechanism unknown
      */

@@ -55,7 +55,7 @@ public final class SeenCluster {
         return state;
     }
 
-    /** {@return the partition logs, whose end offsets were sampled twice} */
+    /** {@return the partition logs, whose end offsets were sampled twice to detect whether the logs are still growing} */
     public SeenLogs logs() {
         return logs;
     }
@@ -70,7 +70,10 @@ public final class SeenCluster {
         return members;
     }
 
-    /** {@return the first record at or after each committed position, which the group reads next; empty if there is no such record} */
+    /**
+     * {@return the record that a group reads next, by committed position} This is the first record at or after the position. The value for
+     * a position is empty if there is no such record.
+     */
     public Observed<Map<RecordPosition, Optional<RecordStamp>>> records() {
         return records;
     }

@@ -130,11 +130,11 @@ public final class RestoreOptions {
         private Builder() {}
 
         /**
-         * Sets the sections to restore. Default: all.
+         * Sets the sections to restore. By default, all sections are restored.
          *
          * @param wanted the sections; at least one
          * @return this builder
-         * @throws IllegalArgumentException if there is none
+         * @throws IllegalArgumentException if the set is empty
          */
         public Builder sections(Set<RestoreSection> wanted) {
             if (wanted.isEmpty()) {
@@ -148,7 +148,7 @@ public final class RestoreOptions {
         /**
          * Limits the restore to these topics and groups, with their configs. Offsets are restored if their topic or their group is named.
          * Broker configs, ACLs, quotas and users are left alone. Planning throws an {@link IllegalArgumentException} for a name that is not
-         * in the backup. If not set, everything is restored, including resources that were deleted on purpose.
+         * in the backup. By default, everything in the backup is restored, including resources that were deleted on purpose.
          *
          * @param topics the names of topics; empty for none
          * @param groups the ids of groups; empty for none
@@ -160,7 +160,7 @@ public final class RestoreOptions {
         }
 
         /**
-         * Sets how committed offsets are restored. Default: {@link OffsetRestore#EXACT}.
+         * Sets how committed offsets are restored. The default is {@link OffsetRestore#EXACT}.
          *
          * @param how the offset restore strategy
          * @return this builder
@@ -171,7 +171,7 @@ public final class RestoreOptions {
         }
 
         /**
-         * Sets how the replicas of new topics are assigned. Default: {@link Placement#BROKERS_CHOOSE}.
+         * Sets how the replicas of new topics are assigned. The default is {@link Placement#BROKERS_CHOOSE}.
          *
          * @param who the placement strategy
          * @return this builder

@@ -26,17 +26,19 @@ import java.util.OptionalInt;
  *       then not clean.
  * </ol>
  *
- * <p>Services of one Compose file that name different controllers or ZooKeeper ensembles are separate clusters. If each of these clusters
- * has fewer brokers than its replication factor, they were probably meant to form one cluster, and the linter reports an error.
+ * <p>The services in a Compose file are grouped into clusters by the controllers or the ZooKeeper ensemble that they are configured to use,
+ * so one file can contain several clusters. If each of these clusters has fewer brokers than its replication factor, they were probably
+ * meant to form one cluster, and the linter reports an error.
  *
  * <p>The linter reports a problem with ports or node placement only if the files prove the mistake. {@link LintRule#K05} reports a voter
  * whose port is missing from its Kubernetes Service. This check applies only if the Service is defined in the files and is not headless. If
  * a properties file puts several voters on one machine, {@link LintRule#K08} reports only a warning, because that layout is usual for
  * development.
  *
- * <p>{@link LintRule#K09} reports a listener that is advertised as {@code localhost} on a port that Compose does not publish. The rule
- * applies only if the cluster publishes at least one listener and the broker has no other listener that is reachable from the host. It does
- * not apply if the broker uses host networking, if its ports come from variables, or if another service publishes the port.
+ * <p>{@link LintRule#K09} reports a listener that is advertised as {@code localhost} on a port that Compose does not publish. This check
+ * applies only if Compose publishes the port of at least one listener in the cluster, and the affected broker has no other listener that is
+ * reachable from the host. The check is skipped if the broker uses host networking, if its ports come from variables, or if another service
+ * publishes the port.
  */
 public final class ManifestLint {
     /** Some editors put it before a text, and some readers leave it there. */

@@ -88,8 +88,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets how often all configs, the finalized features, open transactions and tiered storage are read. Configs of new topics and brokers
-     * are read immediately. The default is every 5 minutes.
+     * Sets how often the monitor reads all configs, the finalized features, open transactions and the state of tiered storage. Configs of
+     * new topics and brokers are read immediately. The default is every 5 minutes.
      *
      * @param between the interval; must be at least 100 ms
      * @return this builder
@@ -156,8 +156,9 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Acknowledges that the principal may describe every topic. Use it on clusters where the monitor cannot verify this permission. It has
-     * no effect if topics are known to be hidden. If not set, the health check reports the topic list as unverified.
+     * Makes the monitor assume that the principal is allowed to describe every topic. Use this setting on clusters where the monitor cannot
+     * verify this permission. It has no effect if topics are known to be hidden. If not set, the health check reports the topic list as
+     * unverified.
      *
      * @return this builder
      */
@@ -201,7 +202,7 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets a probe to run periodically. Unlike the monitor itself, it writes to the cluster. By default, there is none.
+     * Sets a probe to run periodically. Unlike the monitor itself, the probe writes to the cluster. By default, no probe runs.
      *
      * @param brokerProbe the probe; the caller closes it after closing the monitor
      * @param everyPolls the number of polls between two runs, at least 1

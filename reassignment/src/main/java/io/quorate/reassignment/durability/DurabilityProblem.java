@@ -83,7 +83,7 @@ public sealed interface DurabilityProblem extends Finding {
      *
      * @param topic the topic
      * @param replicationFactor the target replication factor
-     * @param minInSyncReplicas its {@code min.insync.replicas}
+     * @param minInSyncReplicas the topic's {@code min.insync.replicas}
      */
     record BelowMinIsr(String topic, int replicationFactor, int minInSyncReplicas) implements DurabilityProblem {
         @Override
@@ -102,7 +102,7 @@ public sealed interface DurabilityProblem extends Finding {
     /**
      * No broker can receive a missing replica.
      *
-     * @param reason the replica, and why it cannot be placed
+     * @param reason a message that names the replica and explains why it cannot be placed
      */
     record NoPlacement(String reason) implements DurabilityProblem {
         @Override
@@ -160,7 +160,7 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * A partition is being reassigned to a target that does not meet the policy.
+     * A partition is already being reassigned, and that reassignment does not match the durability policy.
      *
      * @param partition the partition
      * @param target the target replicas of that reassignment

@@ -19,8 +19,9 @@ public sealed interface JournalRecord {
     int MOST_MOVES = 500;
 
     /**
-     * The first record of a plan. This record is written again if the plan is restarted after its run has ended, or after the plan was only
-     * partly written. Readers then ignore the earlier records, except for records of throttles and cordons that must still be restored.
+     * The first record of a plan. This record is written again when the same plan is started anew, which happens if its previous run has
+     * ended or wrote only part of the plan to the journal. Readers then ignore the earlier records, except for records of throttles and
+     * cordons that must still be restored.
      *
      * @param planId the id of the plan
      * @param clusterId the id of the cluster that the plan is for
@@ -51,10 +52,11 @@ public sealed interface JournalRecord {
     }
 
     /**
-     * A request for these partitions is about to be sent to the controller.
+     * A request for the partitions in {@code moves} is about to be sent to the controller.
      *
      * @param action the type of request
-     * @param moves the replicas before and after, as known to the run; there must be at least one move and at most {@link #MOST_MOVES}
+     * @param moves each partition's replica list before and after its move, as far as the run knows; there must be at least one move and at
+     *     most {@link #MOST_MOVES}
      */
     record Intent(Action action, List<PartitionMove> moves) implements JournalRecord {
         /** The type of request. */

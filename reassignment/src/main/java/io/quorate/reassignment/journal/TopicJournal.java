@@ -12,14 +12,16 @@ import java.util.Objects;
 /**
  * A journal in a compacted, single-partition Kafka topic, so that any machine can resume a run that another machine began. Each record has
  * a key of its own, so compaction keeps all records of a plan until the plan has ended. The journal then deletes the records by writing
- * tombstones. Opening the journal reads the whole topic: unfinished plans, and records that are not yet compacted.
+ * tombstones. Opening the journal reads the whole topic, which contains the unfinished plans and any deleted records that compaction has
+ * not yet removed.
  *
  * <p>One process at a time owns a cluster's journal. Ownership is a {@linkplain Builder#lease(Duration) lease}, which expires unless the
  * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a
  * {@link JournalOwnershipException} if the lease is renewed. If the lease expires, the second process takes over and fences the earlier
- * owner's transactional producer. The {@code transactional.id} is {@code quorate-reassignment-} followed by the cluster id. An owner that
- * was only paused detects the takeover before its next write. Quorate releases up to 2026-12-26 (see the changelog) write no lease, so an
- * owner that runs such a release is fenced immediately. Readers see committed records only.
+ * owner's transactional producer. The {@code transactional.id} is {@code quorate-reassignment-} followed by the id of the cluster whose
+ * partitions are reassigned. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. Quorate
+ * releases up to 2026-12-26 (see the changelog) write no lease, so an owner that runs such a release is fenced immediately. Readers see
+ * committed records only.
  *
  * <p>A missing topic is created with one partition and three replicas, or one replica per broker in a smaller cluster. Its
  * {@code min.insync.replicas} is one less than its replication factor, but at least 1. Unclean leader election is disabled. Thread-safe.
@@ -39,8 +41,8 @@ public final class TopicJournal implements ReassignmentJournal {
     /**
      * Returns a builder.
      *
-     * @param clientConfig the client settings for the cluster that has the topic: {@code bootstrap.servers} and security. This cluster may
-     *     be different from the one whose partitions are reassigned.
+     * @param clientConfig the client settings for the cluster that has the topic: {@code bootstrap.servers} and any security settings. This
+     *     cluster may be different from the one whose partitions are reassigned.
      * @return a builder
      */
     public static Builder builder(Map<String, Object> clientConfig) {

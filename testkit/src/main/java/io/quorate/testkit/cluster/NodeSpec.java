@@ -100,8 +100,8 @@ public record NodeSpec(
 
     /**
      * Sets the Kafka release of this node, for a mixed-version cluster. The oldest release in the cluster determines
-     * the {@code metadata.version} that the nodes are formatted with, or the {@code inter.broker.protocol.version} of
-     * ZooKeeper brokers.
+     * the {@code metadata.version} that the nodes are formatted with. In ZooKeeper mode, that release determines the
+     * {@code inter.broker.protocol.version} instead.
      *
      * @param version a release, such as {@code 3.9.2}
      * @return a copy with that release

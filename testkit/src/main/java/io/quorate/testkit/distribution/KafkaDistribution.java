@@ -52,7 +52,8 @@ public final class KafkaDistribution {
     }
 
     /**
-     * Returns a distribution from a directory of jars. It must contain everything that a broker needs, including an slf4j binding.
+     * Returns a distribution from a directory of jars. The directory must contain everything that a broker needs, including an slf4j
+     * binding.
      *
      * @param directory the directory of jars; subdirectories are not searched
      * @return the distribution

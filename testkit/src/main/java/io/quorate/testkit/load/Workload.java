@@ -36,8 +36,8 @@ import org.apache.kafka.common.TopicPartition;
  * <p>The workload needs exclusive use of its topics and group. Records from another workload are reported as
  * {@linkplain RecordCounts#foreign() foreign}. Records from any other producer are reported as corrupt. A reset of the group's offsets is
  * reported as a {@linkplain RecordFaults#commitRegressions() commit regression}. Records written before the start are ignored. Partitions
- * added later are listed in the report, but neither written nor verified. Every record has a unique key, so topics may be compacted.
- * Records that retention deletes before they are read are reported as lost.
+ * added later are listed in the report, but neither written nor verified. Every record has a unique key, so the workload can be used with
+ * compacted topics. Records that retention deletes before they are read are reported as lost.
  *
  * <pre>{@code
  * try (Workload workload = Workload.builder(Map.of("bootstrap.servers", servers))
@@ -300,10 +300,10 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Verifies that an application copied each record of this stopped workload, intact and exactly once, to any partition of another topic.
-     * The application can be a Kafka Streams application configured with {@link StreamsProperties}, or any other application that uses a
-     * consumer group. It must be running or have finished, and it must copy each value unchanged. For an application that transforms
-     * values, use {@code DeliveryCheck}.
+     * Verifies that an application copied each record of this stopped workload to another topic, intact and exactly once. It does not
+     * matter which partition a record was copied to. The application can be a Kafka Streams application configured with
+     * {@link StreamsProperties}, or any other application that uses a consumer group. The application must be running or have finished, and
+     * it must copy each value unchanged. For an application that transforms values, use {@code DeliveryCheck}.
      *
      * @param applicationId the application's group id, whose committed offsets indicate its progress
      * @param topic the output topic, which is read from the beginning with {@code read_committed}

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Stops, updates and starts the nodes of a cluster, which Kafka's API cannot do. Use {@link CommandLifecycle} or
+ * Stops, updates and starts the nodes of a cluster. Kafka has no API for these operations. Use {@link CommandLifecycle} or
  * {@code KubernetesLifecycle}, or implement this interface for your platform.
  *
  * <p>Every method must be idempotent, because a call may be repeated after a crash. No method decides whether an action is safe. The
@@ -74,7 +74,7 @@ public interface BrokerLifecycle {
 
     /**
      * Starts the installed release, unless the node is already running. Returns once the process exists; the coordinator then waits for it
-     * to join the cluster, and handles an early exit.
+     * to join the cluster, and handles the case where the process exits before it joins.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -83,7 +83,9 @@ public interface BrokerLifecycle {
      */
     void start(Fence fence, int nodeId);
 
-    /** {@return whether a release is installed before or after the node is stopped} The default is {@link SwapOrder#STOP_INSTALL_START}. */
+    /**
+     * {@return the order in which a node is stopped and its new release is installed} The default is {@link SwapOrder#STOP_INSTALL_START}.
+     */
     default SwapOrder swapOrder() {
         return SwapOrder.STOP_INSTALL_START;
     }
@@ -102,7 +104,7 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Checks whether {@link #install} would find a release for the node. Changes nothing.
+     * Checks whether {@link #install} would find the given release for the node. Changes nothing.
      *
      * @param nodeId the node id
      * @param version the release
@@ -136,7 +138,8 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Checks whether {@link #applyConfig} can apply the given changes so that each node gets its own change and no other. Changes nothing.
+     * Checks whether {@link #applyConfig} can apply the given changes without the change for one node affecting any other node. Changes
+     * nothing.
      *
      * @param changes the change for each node, by node id; the change is empty for a node that must keep its settings
      * @return the reasons why the changes cannot be applied, each with a remedy. If the list is not empty, the plan cannot be executed. By
@@ -301,9 +304,10 @@ public interface BrokerLifecycle {
      *
      * @param nodeId the node id
      * @param keys the keys that a run is about to change
-     * @return the unresolved values of the given keys. A key is included only if its value refers to a config provider. A value that may
-     *     also contain a secret is replaced with {@code [hidden]}. If the result is unavailable and the node has {@code config.providers},
-     *     a rollback restores the whole configuration that {@link #keepSettings} saved
+     * @return the unresolved values of the given keys. A key is included only if its value refers to a config provider. If a value contains
+     *     other text in addition to a reference, that text could be a secret, so the value is replaced with {@code [hidden]}. If the result
+     *     is unavailable and the node has {@code config.providers}, a rollback restores the whole configuration that {@link #keepSettings}
+     *     saved
      */
     default Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
         return notAvailable("references to config providers of node " + nodeId);

@@ -7,7 +7,7 @@ import io.quorate.result.Finding;
 import java.util.Map;
 
 /**
- * A reason why nodes may not be stopped now. This type is internal; it is public only because another Quorate package uses it.
+ * A reason why nodes must not be stopped now. This type is internal; it is public only because another Quorate package uses it.
  *
  * @param kind the category of the reason
  * @param subject a partition like {@code orders-7}, a node like {@code node 3}, or the data that could not be read
