@@ -63,8 +63,8 @@ import org.jspecify.annotations.Nullable;
  * quorate-reassignment} and to {@code Upgrades.of(quorate, ...)} from {@code quorate-upgrade}. To monitor a cluster continuously,
  * start a {@link io.quorate.health.monitor.HealthMonitor}, which has its own client.
  *
- * <p>Thread-safe. An instance from {@code connect} owns its clients, so close it. With {@link #using}, the caller owns {@code
- * Admin} and closes it.
+ * <p>Thread-safe. An instance from {@code connect} owns its clients, so close it. With {@link #using}, the caller owns the {@code Admin}
+ * and closes it.
  */
 public final class Quorate implements AutoCloseable {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
@@ -111,13 +111,14 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Creates the clients for a cluster. The cluster does not have to be running yet. An outage or a wrong password is reported by the
-     * first call, with the address and the cause. Without TLS, this method waits up to half a second to detect the protocol of the ports.
-     * Config providers are supported. Login modules and config providers are loaded with this thread's context class loader, whichever
-     * thread makes a call later.
+     * first call, with the address and the cause. Without TLS, this method waits up to half a second to detect which protocol the bootstrap
+     * servers expect. Config providers are supported. Login modules and config providers are loaded with the context class loader of the
+     * thread that calls this method, even if other threads use the connection later.
      *
      * <p>You can pass an application's client settings. Its settings for groups, transactions, acknowledgements, serializers and
-     * interceptors are ignored. A {@code client.id} reaches the brokers unchanged, so its quotas apply. If {@code client.id} is set,
-     * Quorate's clients register no MBeans, so that they do not displace the MBeans of the application's clients with the same id.
+     * interceptors are ignored. A {@code client.id} reaches the brokers unchanged, so the quotas for that client id also apply to Quorate.
+     * If {@code client.id} is set, Quorate's clients register no MBeans, so that they do not displace the MBeans of the application's
+     * clients with the same id.
      *
      * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or {@code fetch.max.wait.ms} is kept.
      * {@code enable.idempotence=false} is respected, because some Kafka services need it. A retry can then write a record twice.
@@ -202,8 +203,8 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Checks the health of the cluster. Changes nothing. An unreachable cluster is reported as a finding, not as an exception. If this
-     * instance was created by {@code connect}, the finding includes a {@link io.quorate.observe.ConnectionDiagnosis}. The diagnosis takes
-     * about 4 s longer if a port does not respond. To set your own thresholds, use {@link #health(HealthPolicy)}.
+     * instance was created by {@code connect}, the finding includes a {@link io.quorate.observe.ConnectionDiagnosis}. A port that does not
+     * respond adds about 4 s to the diagnosis. To set your own thresholds, use {@link #health(HealthPolicy)}.
      *
      * @return the status, with every finding and its remedy
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -280,8 +281,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return the API for reconciling a full cluster policy: topics, ACLs, quotas and users} Name your own principal with
-     * {@link PolicyReconciler#as} before you remove ACLs. {@code plan} shows the changes, and {@code apply} makes them.
+     * {@return the API for reconciling a full cluster policy: topics, ACLs, quotas and users} Before you remove ACLs, pass the principal
+     * that the client logs in as to {@link PolicyReconciler#as}. {@code plan} shows the changes, and {@code apply} makes them.
      */
     public PolicyReconciler policy() {
         return PolicyReconciler.of(topics(), AccessReconciler.using(admin, callTimeout, time));
@@ -360,7 +361,7 @@ public final class Quorate implements AutoCloseable {
         return assumeVisible ? elections.assumeAllTopicsVisible() : elections;
     }
 
-    /** {@return the API for checking whether uploads to remote storage are behind and block retention} */
+    /** {@return the API for checking whether uploads to remote storage are lagging and therefore block retention} */
     public TieredStorage tieredStorage() {
         return TieredStorage.using(admin, callTimeout, time);
     }

@@ -27,9 +27,9 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>A placeholder such as {@code ${ACKS:all}} is resolved from the files and environment variables, or else from its default value. The
- * audit reports an unresolved placeholder as unknown. Kafka config keys under an application's own prefix, such as
- * {@code kafka.properties.acks}, are also read as the settings of a client.
+ * <p>A placeholder such as {@code ${ACKS:all}} is resolved from the files and environment variables, or else from its default value. If a
+ * placeholder cannot be resolved, {@link ClientAudit} reports the setting's value as unknown. Kafka config keys under an application's own
+ * prefix, such as {@code kafka.properties.acks}, are also read as the settings of a client.
  *
  * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}. The Quarkus profile is {@code prod} unless you name another.
  *
@@ -154,13 +154,14 @@ public final class ClientConfigFile {
      * Returns the client roles that the file configures. For an application's file, these are the roles that have settings of their own.
      * For a plain Kafka client file, the role is inferred from the keys.
      *
-     * @return the roles; empty if the keys are common to all clients or belong to several roles
+     * @return the roles; empty if no role can be inferred, because the file has only keys that all clients share, or mixes the keys of
+     *     several roles
      */
     public List<ClientRole> roles() {
         return clients.roles();
     }
 
-    /** {@return the clients that the file configures; empty if the keys are common to all clients or belong to several roles} */
+    /** {@return the clients that the file configures; empty if {@link #roles()} is empty} */
     public List<ConfiguredClient> clients() {
         return roles().stream().flatMap(role -> clients(role).stream()).toList();
     }

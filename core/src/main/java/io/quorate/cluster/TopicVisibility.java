@@ -15,10 +15,10 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * Whether a topic listing is complete. Kafka silently omits the topics that the principal may not describe, so check the visibility before
  * you decide anything about a whole broker or cluster. Immutable.
  *
- * <p>If topics are hidden, or the listing cannot be verified, Quorate's health check reports the status {@code UNKNOWN}. Quorate's metrics
- * then report the totals of unhealthy partitions as {@code NaN}. In two cases, an unverified listing causes only an {@code INFO} finding
- * instead. The first case is a Kafka service that does not support the verification. The second case is a health policy that ignores log
- * dirs, because the verification needs the log dirs to find hidden topics.
+ * <p>If topics are hidden, or Quorate cannot verify that the listing is complete, Quorate's health check reports the status
+ * {@code UNKNOWN}. Quorate's metrics then report the totals of unhealthy partitions as {@code NaN}. In two cases, an unverified listing
+ * causes only an {@code INFO} finding instead. The first case is a Kafka service that does not support the verification. The second case is
+ * a health policy that ignores log dirs, because the verification needs the log dirs to find hidden topics.
  */
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";
@@ -100,7 +100,8 @@ public final class TopicVisibility {
 
     /**
      * {@return the visibility under the assumption that the principal sees every topic} {@code UNKNOWN} becomes {@code ASSUMED_COMPLETE},
-     * unless an ACL is known to hide a particular topic name. Any other status stays the same.
+     * and any other status stays the same. However, {@code UNKNOWN} also stays the same if an ACL denies the principal access to a specific
+     * topic name. Such an ACL contradicts the assumption, even if no topic with that name is known to exist.
      */
     public TopicVisibility acknowledged() {
         return acknowledgeable ? new TopicVisibility(Status.ASSUMED_COMPLETE, Set.of(), Optional.empty(), false) : this;
@@ -122,7 +123,7 @@ public final class TopicVisibility {
     }
 
     /**
-     * Returns a {@link Gap} that names the hidden topics among the selected topics.
+     * Returns a {@link Gap} that names the topics that match the predicate and are known to be hidden.
      *
      * @param selected selects topics by name
      * @return the gap; empty if no selected topic is known to be hidden

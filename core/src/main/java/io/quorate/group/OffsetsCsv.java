@@ -22,9 +22,9 @@ import org.apache.kafka.common.TopicPartition;
  * several. A file is limited to 256 MiB, and a row to 1,048,576 characters. Semicolons and tabs are also accepted as separators, because
  * spreadsheets may use them.
  *
- * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is skipped, unless it could be
- * a damaged data row, in which case it is reported as an error. A title that is a single word or contains a number could be such a row, so
- * it is accepted only if a header follows it.
+ * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is skipped only if it cannot be
+ * mistaken for a damaged data row. Otherwise, it is reported as an error. For example, in a file without a header, a title that is a single
+ * word or contains a number is an error.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");

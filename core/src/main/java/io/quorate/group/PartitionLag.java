@@ -19,9 +19,9 @@ public sealed interface PartitionLag {
     record Lag(long offsets) implements PartitionLag {}
 
     /**
-     * The group has no committed offset for this partition, although the partition is assigned to a member or the group has offsets for
-     * other partitions of the topic. The group's starting position depends on {@code auto.offset.reset}, which is a client config that
-     * brokers do not know.
+     * The group has no committed offset for this partition. This is reported if the partition is assigned to a member, or if the group has
+     * offsets for other partitions of the topic. The group's starting position depends on {@code auto.offset.reset}, which is a client
+     * config that brokers do not know.
      */
     record NoCommit() implements PartitionLag {}
 
@@ -52,7 +52,7 @@ public sealed interface PartitionLag {
     /**
      * Computes a lag.
      *
-     * @param committed the committed offset; fetch it before the log offsets, or it may appear to be beyond the log end
+     * @param committed the committed offset. Fetch it before the log offsets; otherwise it may appear to be beyond the log end
      * @param logStart the first offset of the log
      * @param logEnd the offset that the next record will get
      * @return a {@link Lag}, {@link BelowLogStart} or {@link BeyondLogEnd}

@@ -54,9 +54,9 @@ import org.jspecify.annotations.Nullable;
  * {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless {@code fetch.max.bytes} is set.
  *
  * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Without {@code DESCRIBE_CONFIGS}, Quorate cannot tell
- * that a topic is compacted. A record without a key then reaches the broker, which rejects the whole batch. With
- * {@code auto.create.topics.enable}, a topic that is deleted during a write may be created again, because a producer cannot opt out of
- * automatic topic creation.
+ * that a topic is compacted. If you then send a record without a key to a compacted topic, the record reaches the broker, which rejects the
+ * whole batch. With {@code auto.create.topics.enable}, a topic that is deleted during a write may be created again, because a producer
+ * cannot opt out of automatic topic creation.
  */
 public final class Records {
     private final Cluster cluster;
@@ -73,7 +73,7 @@ public final class Records {
      * @param callTimeout how long a single call to the cluster may take; must be positive
      * @param closed returns whether the {@code Admin} is being closed. Running reads end when it returns {@code true}
      * @return the instance
-     * @throws IllegalArgumentException if the settings have no address
+     * @throws IllegalArgumentException if the settings do not include {@code bootstrap.servers}
      */
     public static Records using(
             Admin admin, Map<String, ?> clientSettings, Duration callTimeout, BooleanSupplier closed) {
@@ -105,7 +105,7 @@ public final class Records {
      * filter selects few records. Only the result and one fetch are kept in memory.
      *
      * <p>A record may have an earlier timestamp than the records just before it in its partition. The merge treats such a record as if it
-     * were as recent as those records. An out-of-order timestamp therefore does not exclude a recently written record.
+     * had the latest timestamp of those preceding records. An out-of-order timestamp therefore does not exclude a recently written record.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -140,8 +140,9 @@ public final class Records {
     /**
      * Streams records as they arrive. Partitions that are added during the read are noticed within 5 s and are also read. Reading starts at
      * the end of each partition, unless the query sets a start position. This method returns when {@code stop} returns {@code true}, when
-     * the query's limit or end offsets are reached, or when the {@code Quorate} is closed. With {@link RecordQuery#allowPartial()}, an
-     * offline partition is reported as a gap until it is online again, and reading then resumes at the previous position.
+     * the read reaches the query's limit or its end offsets, or when the {@code Quorate} is closed. With
+     * {@link RecordQuery#allowPartial()}, an offline partition is reported as a gap until it is online again, and reading then resumes at
+     * the previous position.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -214,18 +215,18 @@ public final class Records {
     /**
      * Copies the records that a query selects. Keys, values and headers are copied byte for byte. The new records get new timestamps, so
      * that retention does not delete them at once, and are partitioned by key. The source's end offsets are captured first, so the target
-     * may be the source. The copy stops at the first record that cannot be written. If the copy is interrupted, the exception's message has
-     * the offsets at which to continue. The source is not changed: a second call copies the records again.
+     * may be the source. The copy stops at the first record that cannot be written. If the thread is interrupted, the exception's message
+     * contains the offsets at which to continue. The source is not changed: a second call copies the records again.
      *
      * <p>The copy uses gzip, unless the cluster is Azure Event Hubs or the client settings have a {@code compression.type}. For a faster
      * copy, set that config to zstd or lz4. Unless the client settings have a {@code batch.size}, batches are as large as the target topic
-     * and the heap allow, up to 512 KB. Without {@code DESCRIBE_CONFIGS} on the target, that limit is 16 KB. Records without a key go to
-     * one partition until a batch is full, and then to another.
+     * and the heap allow, up to 512 KB. Without {@code DESCRIBE_CONFIGS} on the target, batches are at most 16 KB instead. Records without
+     * a key go to one partition until a batch is full, and then to another.
      *
      * <p>If the target is compacted, the newest source record of each key, which may be a tombstone, replaces the target's value for that
-     * key. A record is not copied if another source partition has the same key with a later timestamp. So that you can copy a topic in
-     * parts, this comparison includes records before the start offsets and in unselected partitions. Those records are read and filtered,
-     * but not copied.
+     * key. A record is therefore not copied to a compacted target if another source partition has a record with the same key and a later
+     * timestamp. So that you can copy a topic in parts, this comparison includes records before the start offsets and in unselected
+     * partitions. Those records are read and filtered, but not copied.
      *
      * <p>If the newest record of a key cannot be determined, the copy continues, but its result is not a success. This happens if
      * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It can also happen if there are too many

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * A listener definition that nodes share. Each node has its own host and may override the port. All other values are the same on every
- * node.
+ * A listener definition that nodes share. Each node has its own host and may override the port. The name, protocol, use and network are the
+ * same on every node.
  *
  * @param name the listener name, in upper case
  * @param port the port, unless a node overrides it

@@ -73,7 +73,7 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
             return describe();
         }
 
-        /** {@return an empty string, because either the cluster or the topology may need to change} */
+        /** {@return an empty string, because Quorate cannot tell whether the cluster or the topology should be changed} */
         @Override
         public String remedy() {
             return "";

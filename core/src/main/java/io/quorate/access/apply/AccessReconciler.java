@@ -56,24 +56,26 @@ import org.slf4j.LoggerFactory;
  * <p>Reading needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster; changes need {@code ALTER} and {@code ALTER_CONFIGS}.
  * SCRAM users need Kafka 2.7 or later (KIP-554), and quotas need Kafka 2.6 or later (KIP-546).
  *
- * <p>Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Thread-safe. The caller owns the {@code Admin} and closes it.
  *
- * <p>A declared ACL is created even if an undeclared wildcard ACL covers it. An operation is not reported as a difference if another
- * granted operation implies it. For example, {@code READ} implies {@code DESCRIBE}.
+ * <p>A declared ACL is created even if an undeclared wildcard ACL covers it. A declared ACL is not reported as missing if an existing ACL
+ * for the same principal, host and resource implies its operation. An existing ACL is not reported as undeclared if a declared ACL implies
+ * it. For example, {@code READ} implies {@code DESCRIBE}.
  *
  * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. A planned ACL can become the first
  * ACL on such a resource if other ACLs are deleted after planning. The step is then refused as stale, unless you consented to
  * {@code AVAILABILITY} for the ACL's principal.
  *
- * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the version is lower
- * or unreadable, the ACL is not created, and steps that rely on it are not applied. When ACLs are compared, a CIDR range is assumed to
- * overlap every other host. The version is not checked for steps that you assemble yourself, or when you restore a backup.
+ * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's version
+ * is below 4.4-IV1 or cannot be read, such an ACL is not created, and steps that rely on it are not applied. When ACLs are compared, a CIDR
+ * range is assumed to overlap every other host. The version is not checked for steps that you assemble yourself, or when you restore a
+ * backup.
  *
- * <p>For each quota key, a client gets the value of the first of these entities that sets the key: user and client id; user and default
- * client id; user; default user and client id; default user and default client id; default user; client id; default client id. An IP
+ * <p>For each quota key, a client gets the value of the first of these entities that sets the key: (user, client id), (user, default client
+ * id), (user), (default user, client id), (default user, default client id), (default user), (client id), (default client id). An IP
  * address without a quota gets the default IP quota. The reconciler tightens a quota only with your consent. A step tightens a quota if it
- * leaves any client with a lower value, or makes a client share its quota with more clients. Removing a quota can also have this effect. A
- * custom {@code client.quota.callback.class} is not considered.
+ * leaves any client with a lower value, or makes a client share its quota with more clients. Removing a quota can also count as tightening.
+ * A custom {@code client.quota.callback.class} is not considered.
  */
 public final class AccessReconciler {
     private static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
@@ -94,8 +96,8 @@ public final class AccessReconciler {
     }
 
     /**
-     * Returns a reconciler with a call timeout of 10 s. The reconciler does not know which principal the client logs in as, so it refuses
-     * changes that would lock any principal out of the cluster. Use {@link #as} to specify the principal.
+     * Returns a reconciler with a call timeout of 10 s. The reconciler does not know which principal the client logs in as, so it refuses a
+     * change that would lock even one principal out of the cluster. Use {@link #as} to specify the principal.
      *
      * @param admin a client of the cluster; the caller closes it
      * @return the reconciler
@@ -178,13 +180,13 @@ public final class AccessReconciler {
     }
 
     /**
-     * Explains a plan, for use as a pull request check. Brokers validate the quota steps if the principal may change quotas; otherwise the
-     * step's entry says that brokers did not validate it. Changes nothing in the cluster.
+     * Plans the changes for a report and explains each of them, for use as a pull request check. Brokers validate the quota steps if the
+     * principal may change quotas; otherwise the step's entry says that brokers did not validate it. Changes nothing in the cluster.
      *
      * @param report the report from {@link #observe(AccessPolicy)}
      * @param mode the allowed changes
      * @param consents the accepted risks
-     * @return an entry for each difference, which is {@code FAILED} if brokers would reject its step
+     * @return an entry for each difference. An entry is {@code FAILED} if brokers would reject its step
      */
     public List<PlanReport.Entry> check(AccessReport report, Mode mode, Set<AccessConsent> consents) {
         AccessChanges changes = report.plan(mode, consents, caller);
@@ -192,12 +194,12 @@ public final class AccessReconciler {
     }
 
     /**
-     * Reads the cluster's ACLs, quotas and users, applies the allowed changes, and reads them again.
+     * Reads the cluster's ACLs, quotas and users, applies the allowed changes, and then reads the cluster again.
      *
      * @param policy the declared policy
      * @param mode the allowed changes
      * @param consents the accepted risks
-     * @return the drifts found, the changes made and the remaining drifts
+     * @return the differences that were found, the changes that were made, and the differences that remain
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      */
@@ -253,7 +255,7 @@ public final class AccessReconciler {
      * Applies changes that were planned earlier, and waits at most 10 s until brokers report them.
      *
      * @param changes the plan
-     * @return a result that is successful if every step was applied and the plan covers every violation
+     * @return a result that is successful if every step was applied and the plan leaves no policy violation unfixed
      * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(AccessChanges changes) {

@@ -39,13 +39,13 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
- * listings. To detect whether any may be hidden, the export checks whether it is authorized to describe a name that does not exist. For a
- * complete backup, a principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
+ * listings. To detect whether any may be hidden, the export checks whether it is authorized to describe a topic or group with an unused
+ * name. For a complete backup, a principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
  *
  * <p>Each call has its own timeout. Topics, groups and configs are requested in batches of at most 200, and partitions in batches of at
  * most 1000.
  *
- * <p>Thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Thread-safe. The caller owns the {@code Admin} and closes it.
  */
 public final class ClusterExport {
 
@@ -248,8 +248,8 @@ public final class ClusterExport {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and by default
-         * it then marks the backup as incomplete. This setting has no effect if topics are known to be hidden.
+         * Tells Quorate to assume that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and
+         * by default it then marks the backup as incomplete. This setting has no effect if topics are known to be hidden.
          *
          * @return this builder
          */

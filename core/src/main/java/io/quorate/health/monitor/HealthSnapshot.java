@@ -94,7 +94,7 @@ public final class HealthSnapshot {
     /**
      * Returns when configs, features and log dirs were last read. These sections are not refreshed on every poll.
      *
-     * @return the times by section; an absent section was read in this poll, or could not be read
+     * @return the times by section. A section that is not in the map either was read in this poll or could not be read
      */
     public Map<Section, Instant> readAt() {
         return readAt;
@@ -124,7 +124,7 @@ public final class HealthSnapshot {
      * Returns the age of a section when this snapshot was taken. Groups are read for every snapshot.
      *
      * @param section the section
-     * @return zero if it was read for this snapshot; empty if the snapshot does not have it
+     * @return the age, which is zero if the section was read for this snapshot; empty if the snapshot does not contain the section
      */
     public Optional<Duration> age(HealthSection section) {
         Optional<?> value = state.flatMap(section::in).flatMap(Observed::value);

@@ -311,8 +311,8 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * Reorders replicas so that each broker is the preferred leader of its share of partitions, and then elects the preferred leaders. No
-     * data is copied.
+     * Reorders replicas so that preferred leadership is balanced across the brokers, and then elects the preferred leaders. No data is
+     * copied.
      *
      * @param reorders the partitions whose replica order changes
      * @param elections the partitions whose preferred leader is elected afterwards

@@ -36,7 +36,10 @@ public final class DurabilityExecution implements AutoCloseable {
         return run.lastEvent();
     }
 
-    /** {@return the bytes, rate and remaining time of the replica moves at the last poll; empty before the first step with moves} */
+    /**
+     * {@return the progress of the replica moves at the last poll, including bytes, copy rate and remaining time; empty before the first
+     * step that moves replicas}
+     */
     public Optional<ReassignmentProgress> moving() {
         return run.moving();
     }

@@ -51,7 +51,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Requires Kafka 2.4 or later. Adding controllers to the quorum requires Kafka 3.9 or later in KRaft mode (KIP-853).
  *
- * <p>Thread-safe. The caller owns {@code Admin} and must not close it before the run has ended.
+ * <p>Thread-safe. The caller owns the {@code Admin} and must not close it before the run has ended.
  */
 public final class DurabilityExecutor {
 
@@ -104,7 +104,7 @@ public final class DurabilityExecutor {
      *
      * @param plan the plan to execute
      * @return a handle to the run
-     * @throws PlanRejectedException if the plan has problems, or the retention or cleanup policy of a receiving broker would delete
+     * @throws PlanRejectedException if the plan reports problems, or if the retention or cleanup policy of a receiving broker would delete
      *     existing records. Also thrown if the plan {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal is not
      *     authorized to describe them all
      * @throws StalePlanException if the plan is for another cluster
@@ -125,7 +125,8 @@ public final class DurabilityExecutor {
     }
 
     /**
-     * Resumes the unfinished run from the plan in the journal; see {@link io.quorate.reassignment.Reassignments#resumeDurability()}.
+     * Resumes the unfinished run, using the plan that is stored in the journal. See
+     * {@link io.quorate.reassignment.Reassignments#resumeDurability()}.
      *
      * @return the run; empty if there is none
      */
@@ -264,8 +265,8 @@ public final class DurabilityExecutor {
         }
 
         /**
-         * Sets how many partitions are reassigned at the same time. If not set, the limit is 2,000 partitions, of which 500 may be larger
-         * than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker. This method replaces all
+         * Sets how many partitions are reassigned at the same time. If not set, the limit is 2,000 partitions, of which at most 500 can be
+         * larger than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker. This method replaces all
          * {@code AdmissionLimits} that were set earlier through {@link #replicas}.
          *
          * @param partitions the number of partitions; must be at least 1
@@ -281,8 +282,8 @@ public final class DurabilityExecutor {
         /**
          * Sets the rate at which each broker may send and receive data for new replicas. If not set, nothing is throttled.
          *
-         * @param rate the throttle rate. It must exceed the rate of writes to the partitions that gain replicas, multiplied by their new
-         *     replication factor. Otherwise, the new replicas may never catch up
+         * @param rate the throttle rate. It must exceed the product of two values: the produce rate of the partitions that gain replicas,
+         *     and the new replication factor of those partitions. Otherwise, the new replicas may never catch up
          * @return this builder
          */
         public Builder throttle(DataRate rate) {

@@ -50,7 +50,7 @@ public final class ReassignmentExecution implements AutoCloseable {
     /**
      * Sets or changes the replication throttle. The new rate is applied to the brokers at the next poll.
      *
-     * @param rate how much each broker may send and receive
+     * @param rate the rate at which each broker may send and receive throttled replication traffic
      * @throws IllegalArgumentException if the rate is below the executor's minimum throttle; nothing was changed
      */
     public void throttle(DataRate rate) {
@@ -63,10 +63,10 @@ public final class ReassignmentExecution implements AutoCloseable {
      * in sync, because the partition would lose its leader. Such a move continues, and is rolled back as soon as a rollback is safe.
      * Returns immediately; use {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
-     * <p>The run first restores {@code cordoned.log.dirs} on the brokers that it cordoned. If an original broker is offline, the run waits
-     * for it, up to the {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout}. If the process ends meanwhile,
-     * resuming the run or starting the same plan again continues the rollback. If the run has a time window that is closed, the run cancels
-     * the moves in flight at once, but copies replicas back only when the window opens.
+     * <p>Before it cancels any move, the run restores {@code cordoned.log.dirs} on the brokers that it cordoned. If an original broker is
+     * offline, the run waits for it, up to the {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout}. If the
+     * process ends meanwhile, resuming the run or starting the same plan again continues the rollback. If you cancel outside the run's time
+     * window, the run cancels the moves in flight at once, but copies replicas back only when the window opens.
      *
      * <p>The rollback covers only the moves of this plan and the unfinished moves that the run took over from an earlier run. Completed
      * moves of other plans and completed moves between log dirs are not undone.

@@ -60,8 +60,8 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * A config could not be read or changed. The run retries the next time that it updates the throttle while the affected broker is
-     * online.
+     * A config could not be read or changed. The run retries the next time that it updates the throttle. A broker's config is retried only
+     * if that broker is online.
      *
      * @param resource the topic or the broker
      * @param cause Kafka's error

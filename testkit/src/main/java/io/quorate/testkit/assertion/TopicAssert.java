@@ -75,7 +75,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
     }
 
     /**
-     * Verifies that every partition has a leader and all of its replicas in sync.
+     * Verifies that every partition has a leader and that all of its replicas are in sync.
      *
      * @return this
      */

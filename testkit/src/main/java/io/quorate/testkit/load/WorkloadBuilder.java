@@ -66,7 +66,7 @@ public final class WorkloadBuilder {
     /**
      * Adds a producer. {@link #start()} fails if no producer was added.
      *
-     * @param producer its name and settings
+     * @param producer the producer's name and settings
      * @return this builder
      * @throws IllegalArgumentException if a producer of that name already exists
      */
@@ -103,9 +103,9 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Sets one setting of the group's members, for example {@code group.protocol}. Configs that you do not set have Kafka's defaults,
-     * except that {@code isolation.level} is {@code read_committed}. With {@code read_uncommitted}, records of aborted transactions are
-     * expected and not reported as anomalies.
+     * Sets a consumer config for all members of the group, for example {@code group.protocol}. Configs that you do not set have Kafka's
+     * defaults, except that {@code isolation.level} is {@code read_committed}. With {@code read_uncommitted}, records of aborted
+     * transactions are expected and not reported as anomalies.
      *
      * @param key the consumer config key
      * @param value its value
@@ -140,7 +140,7 @@ public final class WorkloadBuilder {
     }
 
     /**
-     * Lets each producer send as fast as it can, instead of at the default rate of 200 records per second.
+     * Lets each producer send as fast as it can. By default, each producer sends 200 records per second.
      *
      * @return this builder
      * @throws IllegalStateException if a rate was set before

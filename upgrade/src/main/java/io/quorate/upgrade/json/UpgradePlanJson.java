@@ -71,8 +71,9 @@ public final class UpgradePlanJson {
      * Reads a plan whose config change has secrets.
      *
      * @param in a stream that contains one JSON document
-     * @param secrets the value of each setting that the JSON shows as {@code [hidden]}; other entries are ignored. If a change applies to
-     *     one node or role, prefix the key with the node id or the role name: {@code 2/ssl.key.password}, {@code broker/ssl.key.password}
+     * @param secrets the value of each setting that the JSON shows as {@code [hidden]}; other entries of the map are ignored. If a secret
+     *     is set only for one node or one role, prefix the key with the node id or the role name: {@code 2/ssl.key.password},
+     *     {@code broker/ssl.key.password}
      * @return the plan
      * @throws UpgradePlanJsonException if the input is not a plan, or a secret is missing
      * @throws IOException if the stream cannot be read

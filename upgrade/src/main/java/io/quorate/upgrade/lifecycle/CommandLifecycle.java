@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>Each command is an argument list; no local shell interprets it. These placeholders are substituted: {@code {node}}, {@code {host}}
  * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}.
- * The call fails if a substituted value is not a single word that is safe to pass to a shell.
+ * Each substituted value must be a single word that is safe to pass to a shell; otherwise the operation fails.
  *
  * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}. If the host
  * has already seen a higher token, the command must exit with 75. Its last output line must then contain the higher token and the id of the
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * with 255, as {@code ssh} does, or if a command fails while the node's status is unknown. Quorate then waits until the status is known,
  * and repeats the command if necessary. The wait is limited by {@link io.quorate.upgrade.Upgrades#nodeTimeout}.
  *
- * <p>Each command must do the following:
+ * <p>The following list describes what each command must do:
  * <ul>
  * <li>status: print the status of the node as {@code key=value} lines. The keys are listed below.
  *   <li>stop: ask the process identified by {@code {startId}} to shut down. The command need not wait: the status is polled until the
@@ -66,14 +66,14 @@ import java.util.stream.Stream;
  * <li>{@code nodeId=}, {@code exitCode=} and {@code lastError=}, if their values are known.
  * </ul>
  *
- * <p>If the output is invalid or contains the id of another node, the node's state is unknown. Quorate does nothing to a node whose state
- * is unknown. The status command may also print these optional lines:
+ * <p>If the output is invalid, or if {@code nodeId=} names a different node, the node's state is unknown. Quorate does nothing to a node
+ * whose state is unknown. The status command may also print these optional lines:
  * <ul>
  *   <li>{@code clusterId=}: the cluster id in {@code meta.properties}. The checks before a run use this value.
  *   <li>{@code releases=}: the comma-separated versions that can be installed. The checks before a run use this value.
  * <li>{@code obstacle.VERSION=}: the reason why that version cannot be installed.
- * <li>{@code java=}: the major Java version that the next start will use. If it is unknown, {@code runningJava=} can give the version of
- *     the running process.
+ * <li>{@code java=}: the major Java version that the next start will use. If the command cannot determine that version, it can print
+ * {@code runningJava=} with the Java version of the running process.
  * <li>{@code storage=empty}: the controller has no metadata log. The rollback of a KRaft migration does not start such a controller.
  * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. See {@link #hostLimits}.
  * <li>{@code warning.NAME=}: a problem that may occur during a restart.

@@ -72,13 +72,13 @@ public final class SshLifecycleBuilder {
     }
 
     /**
-     * Sets an option of {@code ssh_config}, such as {@code IdentityFile} or {@code ProxyJump}. If not set, {@code ConnectTimeout} is 10
+     * Sets an option of {@code ssh_config}, such as {@code IdentityFile} or {@code ProxyJump}. By default, {@code ConnectTimeout} is 10
      * seconds and {@code LogLevel} is {@code ERROR}.
      *
      * @param name the option; a second call with the same name replaces the value
      * @param value its value, as in {@code ssh_config}
      * @return this builder
-     * @throws IllegalArgumentException if either is invalid, or the option is {@code BatchMode}
+     * @throws IllegalArgumentException if the name or the value is invalid, or the option is {@code BatchMode}
      */
     public SshLifecycleBuilder option(String name, String value) {
         String key = valid("ssh option", name, OPTION).toLowerCase(Locale.ROOT);
@@ -90,7 +90,8 @@ public final class SshLifecycleBuilder {
     }
 
     /**
-     * Sets the only ssh configuration to read ({@code ssh -F}). By default, ssh reads the user's and the system's configuration files.
+     * Makes ssh read its configuration only from this file ({@code ssh -F}). By default, ssh reads the user's and the system's
+     * configuration files.
      *
      * @param file a file on this machine
      * @return this builder

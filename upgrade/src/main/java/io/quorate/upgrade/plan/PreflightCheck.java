@@ -13,7 +13,7 @@ public enum PreflightCheck {
     NODES,
     /** The release of every node is known, and all run the same minor release. */
     VERSIONS,
-    /** The release tables contain an upgrade path from the current release to the target release. */
+    /** Quorate's tables of Kafka releases contain an upgrade path from the current release to the target release. */
     PATH,
     /**
      * No migration from ZooKeeper to KRaft is in progress. The check includes the controllers, because brokers in KRaft mode do not report
@@ -30,7 +30,7 @@ public enum PreflightCheck {
     REPLICATION,
     /** Nothing is being reassigned. */
     REASSIGNMENTS,
-    /** The quorum is complete and caught up, and can survive the loss of a voter. */
+    /** Every voter is running and caught up, and the quorum can survive the loss of a voter. */
     QUORUM,
     /** Enabling eligible leader replicas (ELR) does not change the effective {@code min.insync.replicas}. */
     ELR,
@@ -65,8 +65,8 @@ public enum PreflightCheck {
      */
     DATA_LOSS,
     /**
-     * This check appears only in plans that an earlier Quorate release saved. Settings that would reject clients now cause a warning under
-     * {@link #CONFIGS}. An override of this check is still accepted.
+     * This check appears only in plans that an earlier Quorate release saved. In the current release, settings that would make brokers
+     * reject clients cause a warning under {@link #CONFIGS}. An override of this check is still accepted.
      */
     CLIENT_BREAK;
 

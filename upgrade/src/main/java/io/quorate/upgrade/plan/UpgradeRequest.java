@@ -127,7 +127,7 @@ public final class UpgradeRequest {
         return !change.isEmpty() || !roleChanges.isEmpty() || !nodeChanges.isEmpty();
     }
 
-    /** {@return the only nodes to restart, in ascending order; empty if every node is restarted} */
+    /** {@return the nodes that were passed to {@link Builder#onlyNodes}, in ascending order; empty if that method was not called} */
     public Set<Integer> chosenNodes() {
         return chosenNodes;
     }
@@ -262,7 +262,7 @@ public final class UpgradeRequest {
          * <p>If a rolling restart has a change for any role, dedicated controllers that get no change are not restarted. To restart such
          * controllers anyway, list them in {@link #onlyNodes}.
          *
-         * @param role the role; the plan is refused if it restarts no node with this role
+         * @param role the role; the plan is refused if none of the nodes to restart has this role
          * @param value the change, which replaces an earlier one for that role
          * @return this builder
          */
@@ -276,7 +276,7 @@ public final class UpgradeRequest {
          * node's role and the change for all nodes. The other nodes are still restarted, unless {@link #onlyNodes} excludes them. By
          * default, there are no changes for individual nodes.
          *
-         * @param nodeId the node; the plan is refused if it does not restart that node
+         * @param nodeId the node; the plan is refused if this node is not among the nodes to restart
          * @param value the change, which replaces an earlier one for that node
          * @return this builder
          */

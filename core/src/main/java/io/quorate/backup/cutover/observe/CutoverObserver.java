@@ -37,13 +37,14 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the source or target cluster for a {@link CutoverCheck}: topics and configs, two samples of all log end offsets, groups with
- * committed offsets and members, ACLs, quotas, and the timestamps of the records that groups read next. It changes nothing in the cluster.
+ * Reads the source or target cluster for a {@link CutoverCheck}: topics and configs, two samples of all log end offsets, groups (including
+ * their committed offsets and members), ACLs, quotas, and the timestamps of the records that groups will read next. It changes nothing in
+ * the cluster.
  *
  * <p>Reading timestamps requires a consumer, which fetches one record per partition and one per committed offset. Only the timestamp and a
  * checksum of each record are kept, not its contents. Reading quotas needs Kafka 2.6 or later.
  *
- * <p>This class is not thread-safe, because the consumer is not. The caller owns {@code Admin} and the consumer and closes them.
+ * <p>This class is not thread-safe, because the consumer is not. The caller owns the {@code Admin} and the consumer and closes them.
  */
 public final class CutoverObserver {
     /** Classic consumers, and groups that only commit: a group without members has no protocol. */
