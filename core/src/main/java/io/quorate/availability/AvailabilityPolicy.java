@@ -21,20 +21,23 @@ public record AvailabilityPolicy(Level level, int isrMargin, QuorumRule quorumRu
 
     /** The requirement for nodes and partitions, from weakest to strongest. Each level includes the previous ones. */
     public enum Level {
-        /** All nodes are up, apart from those being stopped. */
+        /** All nodes must be up, apart from those being stopped. */
         READY_FOR_REQUESTS,
-        /** In addition, partitions that accept {@code acks=all} writes continue to do so, and all partitions keep a leader. */
+        /** In addition, partitions that accept {@code acks=all} writes must continue to do so, and all partitions must keep a leader. */
         HEALTHY_PARTITIONS_STAY_HEALTHY,
         /**
-         * In addition, no partition with a replica on the stopping nodes is already under min ISR, because the stop would delay its
-         * recovery.
+         * In addition, the nodes to be stopped must not host a replica of a partition that is already under min ISR. Stopping them would
+         * delay the recovery of that partition.
          */
         ALL_PARTITIONS_STAY_HEALTHY,
-        /** In addition, every partition in the cluster has a full ISR. */
+        /** In addition, every partition in the cluster must have a full ISR. */
         FULLY_REPLICATED
     }
 
-    /** How many caught-up voters must remain when controllers stop. Brokers may stop only while a majority is caught up. */
+    /**
+     * How many caught-up voters must remain when controllers stop. If only brokers stop, every rule except {@link #ABSENT} requires that a
+     * majority of the voters is caught up.
+     */
     public enum QuorumRule {
         /** One voter more than a majority must remain, if the quorum is large enough; with three voters, a majority suffices. */
         MAJORITY_AND_ONE_MORE,

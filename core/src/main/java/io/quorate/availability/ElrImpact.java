@@ -17,9 +17,9 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Internal, public only for another package of Quorate. Describes whether changing {@code min.insync.replicas} now would clear eligible
- * leader replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR whenever that config is written. A partition that is
- * waiting for an eligible replica to return then stays offline until an unclean election, which loses records. Quorate checks for this risk
- * before every such write.
+ * leader replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR when that config is written. A partition that is waiting
+ * for an eligible replica to return then stays offline until an unclean election, which loses records. Quorate checks for this risk before
+ * every such write.
  *
  * <p>The rules come from {@code ConfigurationControlManager.createClearElrRecordsAsNeeded} in Kafka 4.3.1. Writing the config on a topic
  * clears the ELR of that topic, unless the same value is already set on the topic. Writing it on a broker or as the cluster-wide default
@@ -31,7 +31,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param gaps the state that could not be read; unobserved partitions may have an ELR
  */
 public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
-    /** The feature that enables ELR at level 1 or higher. */
+    /** The name of the ELR feature. ELR is enabled if the level of this feature is 1 or higher. */
     public static final String FEATURE = "eligible.leader.replicas.version";
 
     /** The config that clears the ELR when it is written. */
@@ -86,13 +86,14 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
     }
 
     /**
-     * Returns the reason, if any, not to set or remove configs now. Call it immediately before writing them.
+     * Checks whether it is safe to set or remove the given configs now. Call this method immediately before writing them.
      *
      * @param state the observed cluster state, which must include the features. For a topic config, it must include that topic. For a
      *     broker config or the cluster-wide default, it must include all topics
      * @param resource the config resource
      * @param keys the config keys to be written
-     * @return the reason and what to do, as a phrase; empty if the write is safe or does not include {@code min.insync.replicas}
+     * @return a phrase that says why the write is unsafe and what to do; empty if the write is safe or does not include
+     *     {@code min.insync.replicas}
      */
     public static Optional<String> objection(ClusterState state, ConfigResource resource, Set<String> keys) {
         ElrImpact impact = of(state, resource, keys);

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * When you take a claim, the clock of the topic's leader determines whether other claims have expired. When you only read claims, the local
  * clock is used.
  *
- * <p>Claims need a connection from {@code Quorate.connect} and {@code READ} on the topic. Taking or revoking a claim also needs
- * {@code WRITE}.
+ * <p>To use claims, connect with {@code Quorate.connect}. The principal needs {@code READ} on the topic. Taking or revoking a claim also
+ * needs {@code WRITE}.
  *
  * <p>Immutable and thread-safe: each method that changes a setting returns a copy. Use {@code Quorate.withClaims} to make runs use that
  * copy.
@@ -81,7 +81,7 @@ public final class Claims implements AutoCloseable {
     /**
      * {@return an instance that the caller must close} It is simpler to use {@code Quorate.claims()}.
      * @param admin a client of the cluster
-     * @param settings client settings of the same cluster; without them, claims are unreadable
+     * @param settings client settings of the same cluster; if null, the instance cannot read claims
      * @param callTimeout the timeout of each call
      */
     public static Claims using(Admin admin, @Nullable Map<String, ?> settings, Duration callTimeout) {
@@ -106,8 +106,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return a copy that uses the given claim as the parent of every claim that it takes} Neither the parent claim nor any of its
-     * ancestors blocks the copy. If the parent claim is lost, the claims that the copy has taken are lost too.
+     * {@return a copy of this instance that takes all its claims as children of the given claim} A child claim does not conflict with its
+     * parent or with the parent's ancestors. If the parent claim is lost, its child claims are lost too.
      * @param claim a claim that the caller holds
      */
     public Claims under(HeldClaim claim) {
@@ -116,8 +116,9 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return a copy that lets runs and {@code RestartSafety} proceed even if claims cannot be read or written} Use the copy to repair an
-     * outage. Claims that can be read are still respected. Make sure that no other tool is operating on the cluster.
+     * {@return a copy that lets runs and {@code RestartSafety} proceed even if claims cannot be read or written} Use this method when you
+     * need a run to repair the cluster during an outage. Claims that can be read are still respected. Make sure that no other tool is
+     * operating on the cluster.
      */
     public Claims ignoringUnreadable() {
         return new Claims(calls, log, holder, expiry, parents, true);
@@ -229,7 +230,7 @@ public final class Claims implements AutoCloseable {
      * and stops.
      *
      * @param id from {@link Claim#id()}
-     * @return {@code false} if no such claim is live
+     * @return {@code false} if there is no live claim with this id
      * @throws ClaimException if claims could not be read or written
      */
     @CanIgnoreReturnValue

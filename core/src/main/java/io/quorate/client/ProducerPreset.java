@@ -2,9 +2,9 @@
 package io.quorate.client;
 
 /**
- * Producer settings for common goals. All presets set {@code acks=all} and enable idempotence explicitly, because other settings could
- * otherwise disable it silently. For durability, the topics also need three replicas, {@code min.insync.replicas=2} and no unclean leader
- * election. {@link ClientConfig#audit()} checks these topic settings if you pass the cluster state to the builder.
+ * Producer settings for common goals. All presets set {@code acks=all}. They also enable idempotence explicitly, because other settings
+ * could otherwise disable idempotence silently. For durability, the topics also need three replicas, {@code min.insync.replicas=2} and no
+ * unclean leader election. {@link ClientConfig#audit()} checks these topic settings if you pass the cluster state to the builder.
  *
  * <pre>{@code
  * ClientConfig orders =

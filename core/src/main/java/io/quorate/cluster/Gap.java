@@ -37,7 +37,8 @@ public record Gap(String subject, Kind kind, String cause) {
 
     /**
      * Creates a gap. If an exception is later thrown because of this gap, that exception wraps Kafka's error. If Kafka returned no error,
-     * it wraps an {@code AuthorizationException} for {@code DENIED} and a {@code TimeoutException} for {@code UNREACHABLE}.
+     * the exception wraps an {@code AuthorizationException} if the kind is {@code DENIED}, or a {@code TimeoutException} if the kind is
+     * {@code UNREACHABLE}.
      */
     public Gap {
         if (kind == Kind.DENIED || kind == Kind.UNREACHABLE) {
@@ -80,8 +81,8 @@ public record Gap(String subject, Kind kind, String cause) {
 
     /**
      * Returns whether reading the data requires a newer kafka-clients. This distinguishes an outdated client from a cluster that lacks a
-     * feature. If the cluster lacks the feature, there is no data to miss. If only the client is too old, the cluster may have data that
-     * was not read.
+     * feature. If the cluster lacks the feature, the requested data does not exist. If only the client is too old, the cluster may have
+     * data that was not read.
      *
      * @return {@code true} if {@linkplain #ofOldClient an outdated kafka-clients} caused this gap, even if the gap was loaded from a backup
      */

@@ -55,8 +55,9 @@ public final class ConfigUpdate {
 
     /**
      * Sets a config that brokers do not describe, such as a plug-in's config. The key's spelling is not checked, and the value is treated
-     * as sensitive. Quorate treats any change to an unknown config as risky, and calling this method accepts that assumed risk. The risks
-     * of a config that Quorate knows must still be accepted by passing them to {@link Configs#apply}.
+     * as sensitive. If Quorate does not recognize a config, it normally reports any change to that config as a risk. This method suppresses
+     * that report for the given key. If Quorate does recognize the config, it still reports the risks of the change, and you must accept
+     * them by passing them to {@link Configs#apply}.
      *
      * @param key the key
      * @param value the value

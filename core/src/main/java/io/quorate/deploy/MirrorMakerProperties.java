@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  * copies topics, their configs, and the committed offsets of consumer groups. The file contains no secrets: passwords are references that a
  * config provider resolves where MirrorMaker runs. The same settings always produce an identical file.
  *
- * <p>The settings are intended for a migration, not for permanent replication: nothing is written to the source unless requested, topics
- * keep their names, and offsets are translated often. Tested on MirrorMaker 4.3.1.
+ * <p>The settings are intended for a migration, not for permanent replication: nothing is written to the source by default, topics keep
+ * their names, and offsets are translated often. Tested on MirrorMaker 4.3.1.
  */
 public final class MirrorMakerProperties {
     private final SortedMap<String, String> properties;
@@ -32,7 +32,7 @@ public final class MirrorMakerProperties {
 
     /** How replicated topics are named on the target. */
     public enum Naming {
-        /** Topics keep their source names, so clients only change their bootstrap servers. */
+        /** Topics keep their source names, so clients need to change only their bootstrap servers. */
         SAME,
         /** Topic names are prefixed with the source alias and a dot, which is MirrorMaker's default. */
         PREFIXED
@@ -50,7 +50,7 @@ public final class MirrorMakerProperties {
     public enum OffsetSyncs {
         /** The topic is on the source cluster, so MirrorMaker must be allowed to create a topic there. */
         ON_SOURCE,
-        /** The topic is on the target cluster, so the source is only read. */
+        /** The topic is on the target cluster, so MirrorMaker writes nothing to the source. */
         ON_TARGET
     }
 
@@ -60,7 +60,7 @@ public final class MirrorMakerProperties {
      * @param sourceServers the {@code bootstrap.servers} of the source cluster
      * @param targetServers the {@code bootstrap.servers} of the target cluster
      * @return the builder
-     * @throws IllegalArgumentException if either argument is blank or both are the same
+     * @throws IllegalArgumentException if either argument is blank, or if the two arguments are equal
      */
     public static Builder builder(String sourceServers, String targetServers) {
         return new Builder(sourceServers, targetServers);

@@ -86,9 +86,10 @@ public final class GroupChanges {
     /**
      * Plans a reset. Changes nothing.
      *
-     * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset. With
-     * {@link ResetTarget.Current} or {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already outside the log. The
-     * plan then includes a note about that offset.
+     * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset, unless
+     * the time is {@linkplain ResetRequest.Builder#outOfRange out of range} and the plan is refused. With {@link ResetTarget.Current} or
+     * {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already outside the log. The plan then includes a note
+     * about that offset.
      *
      * <p>If a partition has no committed offset, its skipped offsets are counted from the log start offset.
      *
@@ -96,8 +97,9 @@ public final class GroupChanges {
      * plan assumes that the acknowledged records directly follow the start offset.
      *
      * <p>If the principal has {@code DESCRIBE} on the cluster, this method checks whether a DENY ACL hides any topics from the principal.
-     * The plan includes a note about the hidden topics. If the cluster has such an ACL or enables {@code allow.everyone.if.no.acl.found},
-     * the check lists all topics and their ACLs. The check is skipped if the request names its topics or partitions.
+     * The group's offsets in hidden topics are not reset, and the plan includes a note about those topics. If the cluster has such an ACL
+     * or enables {@code allow.everyone.if.no.acl.found}, the check has to fetch all topics and their ACLs from the brokers, which makes
+     * planning slower. The check is skipped if the request names its topics or partitions.
      *
      * @param request the group and its target offsets
      * @return the plan, with its changes and every problem that prevents it from being applied
@@ -109,7 +111,7 @@ public final class GroupChanges {
 
     /**
      * Restores a plan that another process created. The restored plan keeps the planned offsets, even if the target was "latest" or a time.
-     * {@link #apply} refuses an outdated plan, and reports what has changed. Sends no request.
+     * This method does not contact the cluster. If the plan is outdated, {@link #apply} later refuses it and reports what has changed.
      *
      * <p>If the plan's only problem was that the group had members, you can restore the plan and apply it once the members have stopped.
      * The members may have consumed more records in the meantime. If the plan rewinds the group, the group rereads those records too. If
@@ -140,11 +142,12 @@ public final class GroupChanges {
     }
 
     /**
-     * Plans a reset of every classic and consumer group that has committed offsets; share and Streams groups are left out. Changes nothing.
+     * Plans a reset of every group that has committed offsets and is of type {@code classic} or {@code consumer}. Share groups and Streams
+     * groups are left out. Changes nothing.
      *
      * @param target the offsets to reset to
-     * @return a plan for each group, ordered by id. If the group listing may be incomplete, the list also contains a refused plan with the
-     *     group id {@code *}
+     * @return a plan for each group, ordered by id. If the group listing may be incomplete, the list also contains a plan with the group id
+     *     {@code *}, which reports this problem and cannot be applied
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<ResetPlan> planAll(ResetTarget target) {
@@ -182,8 +185,8 @@ public final class GroupChanges {
     }
 
     /**
-     * Deletes groups of any type, together with their committed offsets. Kafka refuses to delete groups that have members. A job that
-     * assigns its own partitions does not count as a member, even while it runs.
+     * Deletes groups of any type, together with their committed offsets. Kafka refuses to delete groups that have members. A consumer that
+     * assigns its partitions manually is not a member, so its group can be deleted even while the consumer is running.
      *
      * @param groupIds the groups
      * @return the groups that were not deleted, and why; empty if all were
@@ -287,7 +290,7 @@ public final class GroupChanges {
      *
      * @param groupId the group
      * @param reason the reason, for the brokers' logs
-     * @return the failures, for example that the group does not exist; empty if all previous members were removed
+     * @return the failures, for example that the group does not exist; empty if all members that the group had before the call were removed
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<Gap> removeAllMembers(String groupId, String reason) {
@@ -341,7 +344,7 @@ public final class GroupChanges {
     }
 
     /**
-     * {@return the result of {@link #removeAllMembers}: a success if all previous members were removed}
+     * {@return the result of {@link #removeAllMembers}: a success if all members that the group had before the call were removed}
      * @param groupId the group
      * @param reason the reason, for the brokers' logs
      */
@@ -389,10 +392,10 @@ public final class GroupChanges {
         }
 
         /**
-         * Sets the record reader that is used when a group is reset to a timestamp. Such a reset reads the record before each target offset
-         * and checks its timestamp. The check keeps the reset from skipping records that have no timestamp. {@code Quorate.connect} sets a
-         * reader for you. If there is no reader, or the principal lacks READ on the topic, the plan notes which partitions were not
-         * checked.
+         * Sets the record reader that is used when a group is reset to a timestamp. The broker's timestamp lookup can skip records that
+         * have no timestamp. To avoid skipping them, the reset reads the record before each target offset and checks its timestamp.
+         * {@code Quorate.connect} sets a reader for you. If there is no reader, or the principal lacks READ on the topic, the plan notes
+         * which partitions were not checked.
          *
          * @param records a record reader for the same cluster
          * @return this builder

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
  *
  * @param nodeId the broker id
  * @param partitions how many of its replicas are out of sync
- * @param lasting how long it has been observed with out-of-sync replicas; zero on the first poll
+ * @param lasting how long polls have shown out-of-sync replicas on the broker; zero on the first poll
  * @param missingBytes how many bytes its replicas are behind, based on log dir sizes; zero if unknown
  * @param causes the likely causes; at least one
  */
 public record BehindBroker(int nodeId, int partitions, Duration lasting, long missingBytes, Set<Cause> causes) {
-    /** The possible causes of out-of-sync replicas, the most certain first. */
+    /** The possible causes of out-of-sync replicas, ordered from the most certain diagnosis to the least certain. */
     public enum Cause {
         /** The broker is fenced or not registered. */
         BROKER_DOWN(

@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports whether a Kafka client can connect with its settings. If it cannot, the diagnosis says why and what to change.
+ * Reports whether a Kafka client can connect with its settings. If the client cannot connect, the diagnosis says why and what to change.
  *
  * <pre>{@code
  * ConnectionDiagnosis diagnosis = ConnectionDiagnosis.of(producerSettings);
@@ -65,7 +65,7 @@ public final class ConnectionDiagnosis implements OperationResult {
     }
 
     /**
-     * Tests the connection, and waits up to 5 s for an address that does not respond.
+     * Tests the connection with a timeout of 5 s for each step; see {@link #of(Map, Duration)}.
      *
      * @param settings the settings of a producer, consumer, {@code Admin} or Streams application
      * @return the diagnosis; invalid settings are reported in the diagnosis too

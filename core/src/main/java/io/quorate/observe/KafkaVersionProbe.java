@@ -39,7 +39,7 @@ import org.apache.kafka.common.KafkaException;
  * <p>The probe asks brokers for their supported features through {@code Admin}. If those features do not include {@code metadata.version},
  * the probe also reads the broker's {@code inter.broker.protocol.version}. If neither response identifies the broker's release, the probe
  * sends an {@code ApiVersions} request on a separate connection. Controllers are always queried with {@code ApiVersions}. The
- * {@code ApiVersions} request needs no authorization, but the node's endpoint must be set on the builder.
+ * {@code ApiVersions} request needs no authorization. To let the probe send this request to a node, set the node's endpoint on the builder.
  *
  * <p>The probe is thread-safe, changes nothing in the cluster, and was tested on Kafka 2.1 to 4.3. The caller closes {@code Admin}.
  */
@@ -71,8 +71,8 @@ public final class KafkaVersionProbe {
     /**
      * Queries the given nodes. Each node that does not respond can delay this method by up to a few times the call timeout.
      *
-     * @param brokers nodes that {@code Admin} can reach
-     * @param controllers nodes that {@code Admin} cannot reach; a node in both sets is queried as a broker
+     * @param brokers the ids of the brokers, which are queried through {@code Admin} first
+     * @param controllers the ids of the controllers, which {@code Admin} cannot reach; a node in both sets is queried as a broker
      * @return the result for each node, by node id. Each failed request is recorded as a {@link Gap} in the node's result
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -123,7 +123,7 @@ public final class KafkaVersionProbe {
     /**
      * Reads the finalized feature levels as one broker sees them. Brokers learn of a change at different times.
      *
-     * @param broker a node that {@code Admin} can reach
+     * @param broker the id of a broker that {@code Admin} can reach
      * @return the levels by feature; unavailable if the broker does not know the levels yet
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */

@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the records to read from a topic, and how to deserialize them. The default is all committed records of all partitions.
+ * Specifies which records to read from a topic and how to deserialize them. The default is all committed records of all partitions.
  *
  * <pre>{@code
  * RecordQuery.text("orders").from(Instant.parse("2026-03-01T08:00:00Z")).filter(order -> "4711".equals(order.key()))
@@ -130,8 +130,8 @@ public final class RecordQuery<K, V> {
 
     /**
      * Starts at the offsets that a consumer group has committed, without joining it or committing. In each partition, the read then starts
-     * with the first record that the group has not finished processing. A partition with records but no committed offset is reported as a
-     * gap, because only the consumers know their {@code auto.offset.reset}. The principal needs DESCRIBE on the group.
+     * with the record at which the group would resume. A partition with records but no committed offset is reported as a gap, because only
+     * the consumers know their {@code auto.offset.reset}. The principal needs DESCRIBE on the group.
      *
      * @param groupId the group, which may have members
      * @return the new query
@@ -170,8 +170,8 @@ public final class RecordQuery<K, V> {
 
     /**
      * Selects records with this timestamp or a later one. A record without a timestamp is reported as a gap. However, the broker's
-     * timestamp lookup determines the offset at which the read starts. Records without a timestamp before that offset are skipped and not
-     * reported.
+     * timestamp lookup determines the offset at which the read starts. All records before that offset are skipped, and no gap is reported
+     * for them even if they have no timestamp.
      *
      * @param time the earliest timestamp
      * @return the new query
@@ -203,7 +203,7 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Ends the read after a number of selected records, taken in the order of their arrival.
+     * Ends the read once the given number of records has been selected. Records are counted in the order in which they are fetched.
      *
      * @param records the maximum number of records; zero or more
      * @return the new query
@@ -242,7 +242,8 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Continues past failures, and reports them in {@link ReadResult#gaps()}. If not set, a read stops at its first gap and throws.
+     * Lets the read continue if some records cannot be read, and reports them in {@link ReadResult#gaps()}. By default, a read stops at its
+     * first gap and throws an exception.
      *
      * @return the new query
      */

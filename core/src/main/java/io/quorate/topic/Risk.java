@@ -2,11 +2,11 @@
 package io.quorate.topic;
 
 /**
- * The risk of changing a resource to match its declaration. The risk determines which {@link Mode} makes the change, and whether you must
- * accept the risk with a {@link TopicConsent}.
+ * The risk of changing a resource to match its declaration. The risk determines which {@link Mode} is required to make the change, and
+ * whether you must accept the risk with a {@link TopicConsent}.
  */
 public enum Risk {
-    /** Nothing to fix: the value is as declared, although the topic inherits it from the broker default. */
+    /** Nothing to fix: the config is not set on the topic, but the broker default equals the declared value. */
     NONE("has no risk"),
     /** Unlikely to cause harm: clients keep working, and the topic keeps every record that its previous configs would retain. */
     SAFE("costs at most disk space"),
@@ -41,7 +41,7 @@ public enum Risk {
         this.cost = cost;
     }
 
-    /** {@return the consequence as a verb phrase that follows "it", for example {@code may stop writes}} */
+    /** {@return the consequence as a verb phrase without a subject, for example {@code may stop writes}} */
     public String cost() {
         return cost;
     }

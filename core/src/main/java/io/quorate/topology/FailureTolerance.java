@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * <ol>
  *   <li>Writes with {@code acks=all} continue while each partition keeps {@code min.insync.replicas} of its replicas. If a broker is lost,
  *       writes also need the controller quorum to elect leaders and shrink the ISR.
- *   <li>If the ISR was full before the failure, acknowledged records survive as long as one replica remains. Whatever the size of the ISR,
+ *   <li>If the ISR was full before the failure, acknowledged records survive as long as one replica remains. Even if the ISR had shrunk,
  *       acknowledged records survive if fewer than {@code min.insync.replicas} replicas are lost.
  *   <li>The quorum is kept while more than half of the controllers are left.
  * </ol>
@@ -71,7 +71,7 @@ public final class FailureTolerance {
      * Returns the outcome of losing the given nodes.
      *
      * @param nodeIds the nodes
-     * @return the outcome, for the worst partition
+     * @return the outcome for the partition that is affected most
      * @throws IllegalArgumentException if one of them is not in the topology
      */
     public Outcome losing(Collection<Integer> nodeIds) {
@@ -126,7 +126,7 @@ public final class FailureTolerance {
                 .count();
     }
 
-    /** {@return the outcomes of losing 1 to 3 brokers, 1 or 2 dedicated controllers, and one rack, in that order} */
+    /** {@return a separate outcome for each of these losses, in order: 1 to 3 brokers, 1 or 2 dedicated controllers, and one rack} */
     public Map<Losses, Outcome> rows() {
         Map<Losses, Outcome> rows = new LinkedHashMap<>();
         int brokers = topology.brokers().size();

@@ -139,8 +139,8 @@ public final class TopologyNode {
     }
 
     /**
-     * {@return the id of the node's metadata log dir, or empty} If the node is an initial voter of a dynamic quorum, its storage is
-     * formatted with this id.
+     * {@return the id of the node's metadata log dir, or empty if none was set} If the node is an initial voter of a dynamic quorum, its
+     * storage is formatted with this id.
      */
     public Optional<Uuid> directoryId() {
         return directoryId;

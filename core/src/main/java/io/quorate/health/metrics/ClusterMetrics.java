@@ -23,12 +23,12 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>A scrape reads all values from the latest snapshot, and never queries the cluster.
- *   <li>An unknown value is never reported as 0. It is NaN or has no series, and {@code kafka_health_status} shows that data is missing. If
- *       the metadata quorum is unreadable or has no leader, the brokers' metadata may be stale. In that case, values that indicate a
- *       problem are still reported, but values that look healthy are reported as unknown.
+ *   <li>An unknown value is never reported as 0. Instead, the value is NaN or its series is omitted, and {@code kafka_health_status} shows
+ *       that data is missing. If the metadata quorum is unreadable or has no leader, the brokers' metadata may be stale. In that case,
+ *       values that indicate a problem are still reported, but values that look healthy are reported as unknown.
  *   <li>The number of series is bounded. A topic has its own series only while it has a problem; {@code topic="__total__"} covers all
- *       topics. Series dropped by a limit are counted in {@code kafka_health_series_left_out}. Meters of topics, groups and brokers that no
- *       longer exist are removed.
+ *       topics. Series that are omitted because of a limit set on the builder are counted in {@code kafka_health_series_left_out}. Meters
+ *       of topics, groups and brokers that no longer exist are removed.
  * </ul>
  *
  * <p>Alert rules and a dashboard for these meters are in {@code io/quorate/health/quorate-alerts.yml} and {@code quorate-dashboard.json} on
@@ -188,9 +188,9 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
         /**
          * Sets how many groups have series of their own. If there are more groups, they are ranked as follows. Groups that had members or
-         * were consuming in the last 24 hours come first. Among groups that are equal in this respect, those that are stalled, stopped or
-         * rewound come first. Remaining ties are broken by the most recent activity, and then by the largest lag. A group that stopped
-         * before the monitor started therefore ranks below all running groups. If not set, the limit is 500.
+         * were consuming in the last 24 hours come first. Among groups that are equal in this respect, those that have stalled, have
+         * stopped or had their offsets rewound come first. Remaining ties are broken by the most recent activity, and then by the largest
+         * lag. A group that stopped before the monitor started therefore ranks below all running groups. If not set, the limit is 500.
          *
          * @param groups the maximum number of groups; must not be negative
          * @return this builder

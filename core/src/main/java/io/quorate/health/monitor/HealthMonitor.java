@@ -32,23 +32,23 @@ import org.slf4j.LoggerFactory;
  * <p>The monitor behaves as follows:
  *
  * <ol>
- *   <li>The last snapshot, liveness and readiness are available without blocking, whatever the state of the cluster.
+ *   <li>{@link #latest()}, {@link #liveness()} and {@link #readiness()} never block, regardless of the state of the cluster.
  *   <li>Unknown state is never reported as healthy. A snapshot lists the data that could not be read, and the readiness check fails if the
  *       snapshot is too old.
- *   <li>The monitor survives a full outage. After three polls without a response it backs off, retries with one cheap request, and creates
- *       a new client if the old one does not recover. While every bootstrap address refuses connections, the monitor keeps its client
- *       closed, so that kafka-clients does not log connection errors. The monitor still tests those addresses at every poll, and resumes
- *       reading the cluster at the first poll after the outage. After a rejected login or certificate, the monitor waits up to six poll
- *       intervals between attempts.
+ *   <li>The monitor survives a full outage. After three polls without a response, it backs off and sends only one lightweight request per
+ *       attempt. It creates a new client if the old one does not recover. While every bootstrap address refuses connections, the monitor
+ *       keeps its client closed, so that kafka-clients does not log connection errors. The monitor still tests those addresses at every
+ *       poll, and resumes reading the cluster at the first poll after the outage. After a rejected login or certificate, the monitor waits
+ *       up to six poll intervals between attempts.
  *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot reports how old each part
  *       of its data is.
  * </ol>
  *
- * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Once per {@link HealthMonitorBuilder#logDirInterval
- * logDirInterval}, the monitor reads the log dirs and checks whether ACLs hide any topics. Once per
- * {@link HealthMonitorBuilder#configInterval configInterval}, it reads configs, features, open transactions and the upload progress of
- * tiered storage. If a read of transactions or tiered storage fails or finds a problem, that read is repeated at the next poll. While the
- * problem lasts, the pause between these reads increases to a maximum of {@code logDirInterval}.
+ * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Once per
+ * {@link HealthMonitorBuilder#logDirInterval logDirInterval}, the monitor reads the log dirs and checks whether ACLs hide any topics. Once
+ * per {@link HealthMonitorBuilder#configInterval configInterval}, it reads configs, features, open transactions and the upload progress of
+ * tiered storage. The reads of transactions and of tiered storage are each repeated at the next poll if they fail or find a problem. While
+ * the problem lasts, the pause between these reads increases to a maximum of {@code logDirInterval}.
  *
  * <p>A monitor that is limited to {@linkplain HealthMonitorBuilder#topics named topics} reads neither transactions nor tiered storage. At
  * every poll, it reads the principal's permissions on the named topics. It also rereads the configs of each named topic that has an
@@ -129,7 +129,8 @@ public final class HealthMonitor implements AutoCloseable {
 
     /**
      * {@return whether the monitor itself works, regardless of the state of the cluster} The check fails if the monitor is closed, or if
-     * its thread has ended or is stuck. Use this method for a liveness endpoint, whose failure restarts the application. Never waits.
+     * its thread has ended or is stuck. Use this method for a liveness endpoint, which determines whether the application is restarted.
+     * Never waits.
      */
     public ProbeAnswer liveness() {
         if (closed) {

@@ -53,7 +53,7 @@ public final class PolicyReconciler {
     }
 
     /**
-     * {@return a copy of this reconciler that makes no change that would lock the given principal out of the cluster}
+     * {@return a copy of this reconciler that never locks the given principal out of the cluster}
      *
      * @param who the principal that the client logs in as
      */
@@ -90,7 +90,7 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Plans from an earlier report, and omits steps that brokers would reject. Changes nothing in the cluster.
+     * Creates a plan from an earlier report, and omits steps that brokers would reject. Changes nothing in the cluster.
      *
      * @param report the report from {@link #observe}
      * @param mode the allowed changes
@@ -104,9 +104,10 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Explains the plan that {@link #plan(PolicyReport, Mode, PolicyConsents)} makes, for use as a pull request check. Brokers validate the
-     * steps for topics and quotas if the principal is authorized to make those changes. Otherwise, the steps are checked locally against
-     * Apache Kafka's rules, and the report marks them as checked locally. Changes nothing in the cluster.
+     * Validates and explains the plan that {@link #plan(PolicyReport, Mode, PolicyConsents)} creates. Use this method to check a pull
+     * request that changes the policy. Brokers validate the steps for topics and quotas if the principal is authorized to make those
+     * changes. Otherwise, the steps are checked locally against Apache Kafka's rules, and the report marks them as checked locally. Changes
+     * nothing in the cluster.
      *
      * @param report the report from {@link #observe}
      * @param mode the allowed changes

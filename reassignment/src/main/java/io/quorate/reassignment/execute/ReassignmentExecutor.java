@@ -60,7 +60,7 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>A run is one execution of a plan. The run reads the cluster before each step, skips completed moves, and takes over moves that are
  * already in progress. If the process is killed, start the same plan again with the same
- * {@linkplain Builder#journal(ReassignmentJournal) journal}. One run at a time owns the journal of a cluster.
+ * {@linkplain Builder#journal(ReassignmentJournal) journal}. Only one run can own the journal of a cluster at any time.
  *
  * <p>This class is thread-safe and needs Kafka 2.4 or later (KIP-455). The {@code Admin} client must stay open until the run has ended.
  *
@@ -69,7 +69,7 @@ import org.apache.kafka.common.KafkaException;
  * {@link io.quorate.reassignment.plan.ReassignmentRequest} allows changes to its topic.
  *
  * <ul>
- *   <li>New brokers have their planned replicas and are not empty. A broker may be empty if there are fewer replicas in scope than brokers.
+ *   <li>Each new broker has its planned replicas. It also has at least one replica, unless there are fewer replicas in scope than brokers.
  *   <li>No replica in scope is on a broker that the goal excludes, or in a log dir that the goal empties.
  *   <li>Every partition in scope has the requested replication factor, replicas, leader or log dir.
  *   <li>If the plan relies on reassignments that were already in progress during planning, those reassignments have finished.
@@ -85,18 +85,20 @@ import org.apache.kafka.common.KafkaException;
  * <p>After changing a throttle rate or {@code cordoned.log.dirs}, a run waits up to 10 s for the broker to report the new value. If the
  * wait times out, the run continues and adds a warning to {@link ReassignmentResult#facts()}. In that case, check the broker's config
  * before you start another run. Each run saves the values that brokers report and restores them at its end, so the next run could restore
- * an outdated value. {@link DurabilityExecutor} and {@code ThrottleJanitor} only log the warning.
+ * an outdated value. {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning about such a timeout, but do not add it to their
+ * results.
  *
- * <p>Kafka loses the leader epochs when the leader of an empty partition moves to another log dir (KAFKA-15608), so followers cannot fetch
- * until the next record is written. As a workaround, a run hands the leadership to a follower and back. This handover is impossible if no
- * follower is in sync, the partition is being reassigned, or Kafka refuses the request. The run then still completes, and its result lists
- * the partition. A process that is killed during the handover can leave the replicas in a different order.
+ * <p>Kafka loses the leader epochs when the leader replica of an empty partition moves to another log dir (KAFKA-15608), so followers
+ * cannot fetch until the next record is written. As a workaround, a run hands the leadership to a follower and back. This handover is
+ * impossible if no follower is in sync, the partition is being reassigned, or Kafka refuses the request. The run then still completes, and
+ * its result lists the partition. A process that is killed during the handover can leave the replicas in a different order.
  *
  * <p>If the journal has an unfinished run of another plan, the new run ends the earlier run, which can then never be resumed. The new run
  * takes over the ongoing reassignments that its own plan needs, and cancels the earlier run's other reassignments. To avoid these
- * cancellations, finish the earlier plan first. The old throttle rate applies until the new run sets a rate. If the new run has neither a
- * throttle nor a {@linkplain Builder#window(TimeWindow) time window}, it removes the old throttle. Reassignments that cannot be cancelled
- * safely continue without a throttle, and the result lists them.
+ * cancellations, finish the earlier plan first. If the new run has neither a throttle nor a
+ * {@linkplain Builder#window(TimeWindow) time window}, it removes the earlier run's throttle. Otherwise, the earlier run's throttle rate
+ * applies until the new run sets its own rate. Reassignments that cannot be cancelled safely continue without a throttle, and the result
+ * lists them.
  *
  * <p>Without a journal, a run does not remove throttles that earlier runs or other tools have left behind. The result lists such throttles
  * if they apply to the run's brokers, or to reassignments that were in progress when the run started.
@@ -188,10 +190,10 @@ public final class ReassignmentExecutor {
 
     /**
      * Starts a plan on a new thread, or resumes a run of the same plan that was interrupted. The run changes replicas and leaders, sets
-     * throttle configs temporarily, and cordons the brokers that it empties. If the journal has an unfinished run of another plan, the new
-     * run takes over the ongoing reassignments that its own plan needs. It cancels the earlier run's other reassignments, and lists them in
-     * its result. This method always uses the throttle and time window of this executor. To keep the settings of the interrupted run, use
-     * {@link #resume()}.
+     * throttle configs temporarily, and sets {@code cordoned.log.dirs} on the brokers that it empties. If the journal has an unfinished run
+     * of another plan, the new run takes over the ongoing reassignments that its own plan needs. It cancels the earlier run's other
+     * reassignments, and lists them in its result. This method always uses the throttle and time window of this executor. To keep the
+     * settings of the interrupted run, use {@link #resume()}.
      *
      * @param plan the plan to execute
      * @return a handle for monitoring and controlling the run
@@ -200,7 +202,7 @@ public final class ReassignmentExecutor {
      *     {@link ForeignReassignments#REFUSE}, or if the principal is not authorized to describe the topics needed to verify the goal
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal of this cluster
-     * @throws io.quorate.claim.ClaimException if another tool has locked a broker of the plan, or the locks cannot be read
+     * @throws io.quorate.claim.ClaimException if another tool has claimed (locked) a broker of the plan, or the claims cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public ReassignmentExecution start(ReassignmentPlan plan) {
@@ -299,7 +301,7 @@ public final class ReassignmentExecutor {
      * @param broker its node id
      * @throws OperationHaltedException if the broker is running or hosts replicas, the principal might not be authorized to describe all
      *     topics, or Kafka refused the request. Nothing was changed
-     * @throws io.quorate.claim.ClaimException if another tool has locked the broker, or the locks cannot be read
+     * @throws io.quorate.claim.ClaimException if another tool has claimed (locked) the broker, or the claims cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public void unregister(int broker) {
@@ -543,8 +545,8 @@ public final class ReassignmentExecutor {
         /**
          * Sets how long a run may make no progress before it fails and cancels the stalled moves. The timeout does not advance while the
          * run is paused, or while it waits for its time window, a broker restart, a healthy cluster or other reassignments. A move is not
-         * cancelled while its new replica still grows, even if the replica {@linkplain #stallWarningAfter falls behind} its producers. The
-         * default is 10 minutes.
+         * cancelled while its new replica still grows, even if {@linkplain #stallWarningAfter producers write faster} than the replica is
+         * copied. The default is 10 minutes.
          *
          * <p>The run does not cancel moves whose progress it cannot observe, for example because it has lost its connection. It waits up to
          * six times this timeout to observe them again. After that, the run fails, and leaves the moves and their throttle in place for
@@ -560,12 +562,13 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a new replica may fail to reduce its lag before listeners get a {@code Stalled} event. The default is 1 minute.
+         * Sets the time after which listeners get a {@code Stalled} event if a new replica's lag has not decreased. The default is 1
+         * minute.
          *
          * <p>If producers write faster than a replica is copied, listeners also get a {@code Holding} event, which explains the delay. This
          * event is sent after 15 s at the earliest, and then every minute. If the throttle is too low, the event recommends a rate that is
-         * enough for all moves on the same brokers. Listeners also get a {@code Holding} event if anything else, such as a move between log
-         * dirs, makes no progress for the time set here.
+         * enough for all moves on the same brokers. The time set here also applies to the other steps of a run, such as a move between log
+         * dirs. If such a step makes no progress for this long, listeners get a {@code Holding} event.
          *
          * @param time the time without progress; must be positive
          * @return this builder
@@ -577,7 +580,7 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a new replica may fail to reduce its lag before listeners are notified.
+         * Sets the time after which listeners are notified if a new replica's lag has not decreased.
          *
          * @param time the time without progress; must be positive
          * @return this builder
@@ -589,11 +592,12 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a broker may be offline before the moves to that broker are cancelled and redirected. The default is 30 s. The run
-         * extends this time by one second for each copied MB that a cancellation would discard, up to 30 minutes. The time is not extended
-         * if the broker is receiving a partition whose ISR has shrunk to {@code min.insync.replicas}. A move is redirected to another
-         * broker only if the new placement satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the
-         * offline broker until the {@linkplain #stallTimeout stall timeout}.
+         * Sets how long a broker may be offline before the run tries to redirect the moves that have this broker as their destination. To
+         * redirect a move, the run cancels it and copies the replica to another broker instead. The default is 30 s. The run extends this
+         * time by one second for each copied MB that a cancellation would discard, up to 30 minutes. The time is not extended if the broker
+         * is receiving a partition whose ISR has shrunk to {@code min.insync.replicas}. A move is redirected only if the new placement
+         * satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the offline broker until the
+         * {@linkplain #stallTimeout stall timeout}.
          *
          * @param grace the grace period; must be positive
          * @return this builder

@@ -21,9 +21,9 @@ import java.util.Optional;
  * @param phase the current phase
  * @param moves the number of moves in each state; states without a move are left out
  * @param copied the copied bytes and the copy rate
- * @param eta the remaining time of the slowest broker at the current rate. It is empty while the rate is unknown, or while a partition is
- *     copied more slowly than producers write to it
- * @param brokers the brokers that receive or send, by node id
+ * @param eta the estimated time until the slowest broker finishes, at the current rate. It is empty while the rate is unknown, or while a
+ *     partition is copied more slowly than producers write to it
+ * @param brokers the brokers that receive or send replica data, by node id
  * @param inFlight the partitions that are being copied
  */
 public record ReassignmentProgress(
@@ -37,7 +37,7 @@ public record ReassignmentProgress(
     /**
      * How much was copied.
      *
-     * @param bytes the bytes copied, capped at the total; a rollback adds the bytes that it copies back
+     * @param bytes the bytes copied, capped at the total. During a rollback, this also includes the bytes that were copied back
      * @param bytesTotal the total bytes to copy; grows while producers write
      * @param bytesPerSecond the smoothed copy rate
      */

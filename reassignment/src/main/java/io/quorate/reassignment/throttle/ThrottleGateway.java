@@ -64,8 +64,8 @@ public interface ThrottleGateway {
     /**
      * Reads throttle configs.
      *
-     * @param resources topics and brokers; the broker {@code ""} stands for the defaults of the cluster
-     * @return the values of each resource; a failure of one does not affect the others
+     * @param resources topics and brokers; a broker resource with an empty name stands for the cluster-wide defaults
+     * @return the values of each resource; a failure to read one resource does not affect the others
      */
     Reading read(Collection<ConfigResource> resources);
 

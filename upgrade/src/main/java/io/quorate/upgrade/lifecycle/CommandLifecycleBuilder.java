@@ -136,7 +136,7 @@ public final class CommandLifecycleBuilder {
 
     /**
      * Sets the command that prints the end offset of the newest metadata snapshot. The command must print nothing if there is no snapshot.
-     * If not set, the offset is unavailable.
+     * If not set, Quorate cannot read this offset.
      *
      * @param arguments program and arguments
      * @return this builder
@@ -146,7 +146,7 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints the node's major Java version, for example 17. If not set, the version is unavailable.
+     * Sets the command that prints the node's major Java version, for example 17. If not set, Quorate cannot read this version.
      *
      * @param arguments program and arguments
      * @return this builder
@@ -177,8 +177,8 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints JMX attributes. If not set, clients that are too old for Kafka 4.0 are not detected. Quorate also cannot
-     * use metrics to extend the startup timeout of a broker that is still recovering its logs.
+     * Sets the command that prints JMX attributes. If not set, clients that are too old for Kafka 4.0 are not detected. Without this
+     * command, Quorate also cannot use metrics to extend the startup timeout of a broker that is still recovering its logs.
      *
      * @param arguments program and arguments
      * @return this builder

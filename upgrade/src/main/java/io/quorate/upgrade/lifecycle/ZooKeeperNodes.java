@@ -7,9 +7,9 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads and changes the znodes that are needed to migrate to KRaft or to roll a migration back. These are the three znodes listed in
- * {@link Place} and the state znode of each partition. Use {@link CommandZooKeeper}, or implement this interface with your own ZooKeeper
- * client. An implementation should also override the default methods.
+ * Reads and changes the znodes that a migration to KRaft and its rollback need. These are the three znodes listed in {@link Place} and the
+ * state znode of each partition. Use {@link CommandZooKeeper}, or implement this interface with your own ZooKeeper client. An
+ * implementation should also override the default methods.
  */
 public interface ZooKeeperNodes {
     /** A znode below the {@code chroot} of the cluster. */
@@ -20,8 +20,8 @@ public interface ZooKeeperNodes {
          */
         CONTROLLER("/controller"),
         /**
-         * The controller epoch. A ZooKeeper controller does not elect a leader for a partition whose state znode has a higher controller
-         * epoch than this znode (KAFKA-20488).
+         * The controller epoch. A ZooKeeper controller does not elect a leader for a partition if the controller epoch in the partition's
+         * state znode is higher than the epoch in this znode (KAFKA-20488).
          */
         CONTROLLER_EPOCH("/controller_epoch"),
         /**
@@ -69,8 +69,8 @@ public interface ZooKeeperNodes {
 
     /**
      * Reads the {@code id} in {@code /cluster/id}, below the same {@code chroot} as the other znodes. A migration uses this id to verify
-     * that it is connected to the ZooKeeper of the right cluster. The default implementation returns empty. The migration then bases that
-     * check only on {@code /controller} and {@code /controller_epoch}.
+     * that it is connected to the ZooKeeper of the right cluster. The default implementation returns empty. Without an id, the migration
+     * identifies the cluster using only {@code /controller} and {@code /controller_epoch}.
      *
      * @return the cluster id, or empty if the znode does not exist
      * @throws ZooKeeperException if it cannot be read

@@ -81,7 +81,7 @@ public final class MigrationSettings {
      * Returns the change that switches a broker from ZooKeeper mode into migration mode.
      *
      * @param nodeId the broker id
-     * @param protocol the {@code inter.broker.protocol.version}, which is the minor release that all nodes run
+     * @param protocol the value of {@code inter.broker.protocol.version}: the major and minor Kafka version that all nodes run
      * @return the change
      */
     public ConfigChange intoMigration(int nodeId, String protocol) {
@@ -120,7 +120,7 @@ public final class MigrationSettings {
      * settings.
      *
      * @param nodeId the broker id
-     * @param protocol the {@code inter.broker.protocol.version}, which is the minor release that all nodes run
+     * @param protocol the value of {@code inter.broker.protocol.version}: the major and minor Kafka version that all nodes run
      * @param zooKeeper the value of {@code zookeeper.connect}
      * @return the change
      */
