@@ -83,7 +83,7 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * A partition has, or would keep, fewer in-sync replicas than the policy requires. A policy can require more than
+     * A partition has, or would keep, fewer in-sync replicas than the {@link AvailabilityPolicy} requires. A policy can require more than
      * {@code min.insync.replicas}.
      *
      * @param partition the partition
@@ -145,7 +145,7 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * Another node is down.
+     * A node other than the requested nodes is down.
      *
      * @param nodeId the other node
      */
@@ -160,8 +160,8 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * Another node is unfenced but has stopped keeping up with the metadata log. It may have just crashed, so it is not counted as an ISR
-     * member.
+     * A node other than the requested nodes is unfenced but has stopped keeping up with the metadata log. It may have just crashed, so it
+     * is not counted as an ISR member.
      *
      * @param nodeId the other node
      * @param behind the time since the node was last caught up

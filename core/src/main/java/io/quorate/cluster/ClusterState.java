@@ -122,7 +122,7 @@ public final class ClusterState {
         return topicVisibility;
     }
 
-    /** {@return a gap if the cluster does not report the replicas of some topic; see {@link Topic#replicaGap()}} */
+    /** {@return a gap if the cluster does not report the replicas of at least one topic; see {@link Topic#replicaGap()}} */
     public Optional<Gap> replicaGap() {
         return topics.orElse(Map.of()).values().stream()
                 .flatMap(topic -> topic.replicaGap().stream())
@@ -140,7 +140,7 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the topic defaults that are set in the brokers' properties files, including those that a dynamic value overrides. They are
+     * Returns the topic defaults that are set in the brokers' properties files, even if they are overridden by a dynamic config. They are
      * not part of {@link #toJson()}.
      *
      * @return the configs by node id. If a broker is missing, the gaps of {@link #brokerConfigs()} give the reason
@@ -166,7 +166,7 @@ public final class ClusterState {
 
     /**
      * Returns the {@linkplain Claim claims} that tools currently hold. A tool uses a claim to announce that it is working on the cluster.
-     * If the tool that read this state works under a claim of its own, that claim is omitted. There are no claims unless the topic
+     * If the tool that read this state holds a claim itself, that claim is omitted. There are no claims unless the topic
      * {@link Claim#TOPIC} exists.
      *
      * @return the claims. They are unavailable if that topic exists but the cluster was observed with only an {@code Admin}, which cannot
@@ -278,7 +278,7 @@ public final class ClusterState {
         return builder;
     }
 
-    /** {@return human-readable text with a line for each section, and the parts that could not be read} */
+    /** {@return human-readable text that has a line for each section and lists the parts that could not be read} */
     public String describe() {
         return ClusterText.of(this);
     }

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The controllers of a cluster and how far each has replicated the metadata log. The active controller is always the leader of this quorum.
- * In contrast, {@code Admin.describeCluster()} reports an arbitrary broker as the controller.
+ * Note that the controller that {@code Admin.describeCluster()} reports is an arbitrary broker.
  *
  * <p>A voter is identified by its node id and its directory id. A controller whose disk was replaced is therefore listed as an observer,
  * while its old directory id is still listed as a voter.
@@ -153,9 +153,9 @@ public record MetadataQuorum(
      * Returns whether a node has kept up with the leader.
      *
      * @param replica a voter or observer
-     * @param tolerance the maximum time behind the leader. Use at least 5 s for state that was read through {@code Admin}. This is longer
-     *     than the default {@code controller.quorum.fetch.timeout.ms} of 2 s, because the reported timestamps are already slightly old when
-     *     they are read
+     * @param tolerance the maximum time behind the leader. Use at least 5 s for state that was read through {@code Admin}. The tolerance
+     *     needs to be longer than the default {@code controller.quorum.fetch.timeout.ms} of 2 s, because the reported timestamps are
+     *     already slightly old when they are read
      * @return {@code true} if the node is the leader or is known to be at most {@code tolerance} behind. Always {@code false} for a voter
      *     whose disk was replaced, however recently it was caught up
      */

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 
 /**
  * The effective {@code min.insync.replicas} of a topic's partitions. A topic-level value applies on every broker. If the topic has no value
- * of its own, each leader enforces its broker-level value (see {@code Partition.effectiveMinIsr} in the source of Kafka 4.3.1). The
- * broker-level value may differ between brokers unless eligible leader replicas are enabled. If no broker configs were read, the value
- * reported for the topic is used.
+ * of its own, each leader enforces its broker-level value (see {@code Partition.effectiveMinIsr} in the source of Kafka 4.3.1). Brokers can
+ * have different values only if eligible leader replicas are disabled. If no broker configs were read, the value reported for the topic is
+ * used.
  *
  * <p>Since Kafka 3.7, with KRaft and with ZooKeeper, a leader caps the value at the number of replicas. An older leader rejects every write
  * with {@code acks=all} to a partition that has fewer replicas than {@code min.insync.replicas}. The leader's Kafka release is inferred
@@ -41,7 +41,7 @@ public final class MinIsr {
         this.highest = own.length == 0 ? OptionalInt.empty() : OptionalInt.of(own[own.length - 1]);
     }
 
-    /** {@return the dynamic per-broker values, which override the cluster-wide default, by node id in ascending order} */
+    /** {@return the dynamic per-broker values, by node id in ascending order} These values override the cluster-wide default. */
     public Map<Integer, Integer> ownValues() {
         Map<Integer, Integer> own = new TreeMap<>();
         brokers.forEach((nodeId, configs) -> {

@@ -14,19 +14,18 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Generates the Kubernetes manifests of a topology. Each combination of role and rack gets a StatefulSet and a Kafka properties file for
- * each of its pods. The manifests also contain a headless Service for the nodes, a Service for clients, disruption budgets and network
- * policies.
+ * Generates the Kubernetes manifests of a topology. There is one StatefulSet for each combination of role and rack. The manifests also
+ * contain a headless Service for the nodes, a Service for clients, disruption budgets and network policies.
  *
- * <p>Node ids are written into the files, not computed at startup: each pod has its own properties file, named after the pod. Pods are
- * replaced only when they are deleted ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
+ * <p>Node ids are written into the files, not computed at startup: each pod has its own Kafka properties file, named after the pod. Pods
+ * are replaced only when they are deleted ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
  *
  * <p>If the topology results from {@link ClusterTopology#changeFrom}, each added node has a StatefulSet of its own. If the change removes
  * nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet. Applying the file
  * makes Kubernetes stop the pods of the removed nodes.
  *
- * <p>The pods meet the Pod Security Standard "restricted". They also declare the resources that are required by a ResourceQuota on CPU
- * requests and on memory. A quota on {@code limits.cpu} needs {@link Builder#milliCpuLimit(int)}.
+ * <p>The pods meet the Pod Security Standard "restricted". They declare a CPU request, a memory request and a memory limit, which a
+ * ResourceQuota may require. If the namespace has a quota on {@code limits.cpu}, also call {@link Builder#milliCpuLimit(int)}.
  */
 public final class KubernetesManifests {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?");

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A plan for an unclean leader election: the replicas that would become leaders, and the brokers to start to avoid the election. Nothing
- * has been changed yet. Immutable.
+ * A plan for an unclean leader election: the replicas that would become leaders, and the brokers that you could start instead of holding
+ * the election. Nothing has been changed yet. Immutable.
  *
  * @see Elections#apply
  */
@@ -52,8 +52,8 @@ public final class ElectionPlan implements Plan {
      * @param sizes the bytes in the log of each online replica whose size is known, by broker id; retention and compaction change these
      *     sizes, so the largest log need not have the newest records
      * @param startFirst the brokers that would lead without an unclean election if they were started. These are the ISR and the eligible
-     *     leader replicas, which have every committed record. If there are no such replicas, the list contains the last known leader, which
-     *     may have lost unflushed records
+     *     leader replicas, all of which have every committed record. If there are no such replicas, the list contains the last known
+     *     leader, which may have lost unflushed records
      */
     public record Choice(TopicPartition partition, int leader, Map<Integer, Long> sizes, List<Integer> startFirst) {
         /** Copies the collections. */

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * ClusterWatch.using(observer).await(ClusterConditions.brokersOnline(Set.of(1, 2, 3)), Duration.ofMinutes(2));
  * }</pre>
  *
- * <p>Observe only the sections that the conditions need: {@link Section#BROKER_CONFIGS} and {@link Section#LOG_DIRS} are read from each
+ * <p>Observe only the sections that the conditions need. {@link Section#BROKER_CONFIGS} and {@link Section#LOG_DIRS} are read from each
  * broker, so a broker that has just died delays every poll by one call timeout until the broker is fenced.
  *
  * <p>Thread-safe.
@@ -69,7 +69,7 @@ public final class ClusterWatch {
      *
      * @param polls the number of polls, at least 1
      * @return the watch
-     * @throws IllegalArgumentException if it is less than 1
+     * @throws IllegalArgumentException if {@code polls} is less than 1
      */
     public ClusterWatch inARow(int polls) {
         if (polls < 1) {

@@ -23,9 +23,9 @@ import java.util.function.UnaryOperator;
  * Converts the topics of a cluster into policies, as a starting point for a policy file. Only topic-level overrides are declared, not
  * configs inherited from brokers, so applying the policies to the same cluster changes nothing.
  *
- * <p>During a reassignment, a policy declares the target replication factor of the reassignment. If a replica is out of sync, Quorate
- * cannot always tell whether a reassignment is still adding that replica, for example if the principal lacks DESCRIBE on the cluster. In
- * that case, the policy omits the replication factor.
+ * <p>If a topic is being reassigned, its policy declares the target replication factor of the reassignment. If a replica is out of sync,
+ * Quorate cannot always tell whether a reassignment is still adding that replica, for example if the principal lacks DESCRIBE on the
+ * cluster. In that case, the policy omits the replication factor.
  *
  * <pre>{@code
  * ExistingTopics existing = ExistingTopics.of(ClusterObserver.using(admin).observe());

@@ -28,7 +28,7 @@ public sealed interface TopicDrift extends Finding {
     /** {@return the topic} */
     String topic();
 
-    /** {@return the risk of fixing the drift on its own} A plan also considers the topic's other changes, and names every risk. */
+    /** {@return the risk of fixing only this drift} A plan also considers the topic's other changes, and names every risk. */
     Risk risk();
 
     /** {@return the expected and the observed state, as a sentence without a full stop} */
@@ -38,7 +38,7 @@ public sealed interface TopicDrift extends Finding {
     @Override
     String remedy();
 
-    /** {@return {@code ERROR} for every violation, even if a start-up check would tolerate the violation} */
+    /** {@return {@code ERROR} for every violation, even if the violation would not prevent an application from starting} */
     @Override
     default Level level() {
         if (severity() == Severity.VIOLATION) {
@@ -247,7 +247,7 @@ public sealed interface TopicDrift extends Finding {
      *
      * @param topic the topic name
      * @param declared the declared replication factor
-     * @param partitions the number of partitions by actual replication factor; more than one entry if partitions differ
+     * @param partitions a map from each actual replication factor to the number of partitions that have it
      */
     record ReplicationFactor(String topic, int declared, SortedMap<Integer, Integer> partitions) implements TopicDrift {
         /** Copies the counts. */

@@ -70,8 +70,8 @@ public final class TopicPolicies {
     }
 
     /**
-     * Merges several declarations, for example one for each team. The patterns and rules of each declaration still apply only to the names
-     * that it owns. If a declaration owns no names, its patterns apply to the names that no other declaration owns.
+     * Merges several declarations, for example one for each team. The patterns and rules of each declaration still apply only to that
+     * declaration's owned names. If a declaration owns no names, its patterns apply to the names that no other declaration owns.
      *
      * @param declarations the declarations
      * @return the merged policies
@@ -115,7 +115,7 @@ public final class TopicPolicies {
     /**
      * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, the result omits rules that
      * apply to only some of the owned names. If several merged declarations have rules for all topics, validation checks all of those
-     * rules, but this method returns only the first declaration's rules, and only they are written to a policy file.
+     * rules. However, only the first declaration's rules are returned by this method or written to a policy file.
      */
     public TopicRules rules() {
         return scopes.stream()
@@ -171,7 +171,7 @@ public final class TopicPolicies {
     /**
      * Returns a copy that reports a violation for each existing topic that has an owned name but is not declared.
      *
-     * @param names the owned names; used only if these policies own none
+     * @param names the topic names and prefixes that the copy owns. This argument is ignored if these policies already have owned names
      * @return policies with the same rules and cluster id
      * @throws IllegalArgumentException in the same cases as {@link Builder#build()}
      */
@@ -187,15 +187,17 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy whose start-up check fails only if a topic is unusable or less durable than declared. The previous version of an
-     * application can then still start after a newer version has, for example, shortened a topic's retention.
+     * Returns a copy in which a drift is harmful only if it leaves a topic unusable or less durable than declared. Harmful drifts cause
+     * {@code TopicReconciler.require}, the check that an application runs at start-up, to fail. With this option, the previous version of
+     * an application can still start after a newer version has, for example, shortened a topic's retention.
      *
      * <p>The check still fails if a topic is missing, unreachable or recreated, or if access to it is denied. It fails if a topic has fewer
      * replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy. It fails if a topic's
-     * {@code cleanup.policy} includes {@code compact} or {@code delete} and the declared value does not. It also fails for broken
-     * co-partitioning, a misspelled config key, and any broken rule except the rules for names and partition counts. Everything else is a
-     * warning, even for an {@linkplain TopicPolicy#isExact() exact} policy. For example, too few partitions and a lower
-     * {@code max.message.bytes} are only warnings.
+     * {@code cleanup.policy} includes {@code compact} although the declared value omits {@code compact}, or includes {@code delete}
+     * although the declared value omits {@code delete}. It also fails for broken co-partitioning, a misspelled config key, and any broken
+     * rule except the rules for names and partition counts. Everything else is a warning, even for an
+     * {@linkplain TopicPolicy#isExact() exact} policy. For example, too few partitions and a lower {@code max.message.bytes} are only
+     * warnings.
      *
      * <p>This option does not affect reports or plans, and is not written to a policy file. A {@link #merge} keeps the option only if every
      * merged declaration has it.
@@ -304,12 +306,13 @@ public final class TopicPolicies {
     /**
      * Returns whether a drift would harm an application that relies on these policies. A drift is harmful if the cluster provides less than
      * declared: a topic is missing, or has fewer partitions, fewer replicas or a shorter retention. A drift is harmless if the cluster
-     * provides more than declared, a tuning config differs, or the principal may not read the configs. Every violation of an
-     * {@linkplain TopicPolicy#isExact() exact} policy is harmful. A broken rule is harmful only if the topic is declared by name, matches a
-     * pattern, or has an owned name. {@link #failingIfUnsafe()} makes fewer drifts count as harmful.
+     * provides more than declared, a tuning config differs, or the principal may not read the configs. A broken rule is harmful only if the
+     * topic is declared by name, matches a pattern, or has an owned name.
      *
      * <p>A different retention is harmless if the topic is declared with {@code cleanup.policy=compact}. Different compaction settings are
-     * harmless if it is declared with {@code cleanup.policy=delete}. A contradiction between patterns is also harmless.
+     * harmless if it is declared with {@code cleanup.policy=delete}. However, if the topic has an {@linkplain TopicPolicy#isExact() exact}
+     * policy, every violation is harmful, including those that are described above as harmless. A contradiction between patterns is always
+     * harmless. {@link #failingIfUnsafe()} makes fewer drifts count as harmful, even for an exact policy.
      *
      * @param drift a drift from a report of these policies
      * @return {@code true} if the application should not start

@@ -55,12 +55,12 @@ import org.apache.kafka.common.TopicPartition;
  * {@linkplain DurabilityPlan durability plans}. For timeouts and other settings, use {@link ReassignmentExecutor#builder(Quorate)} or
  * {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
  *
- * <p>A broker's retention time, retention size or cleanup policy can differ from that of a partition's leader. If the broker would
- * therefore delete records that the leader keeps, a plan that gives the broker a replica or leadership is refused. To accept the loss, use
- * {@link ReassignmentRequest.Builder#allowDataLossOn}. If the settings would delete records sooner, but no existing record is affected yet,
- * the plan has a warning and is not refused. Configs or offsets that cannot be read do not cause this retention check to fail. A run
- * (one execution of a plan) repeats the check while it moves replicas, using configs that are up to a minute old. If the check fails, the
- * run cancels its reassignments and stops. A rollback is not checked.
+ * <p>Planning includes a retention check, because the retention time, retention size and cleanup policy can differ between brokers. A plan
+ * is refused if it gives a replica or leadership to a broker that would delete records that the partition's current leader keeps. To accept
+ * the loss, use {@link ReassignmentRequest.Builder#allowDataLossOn}. If the receiving broker would delete records sooner than the leader,
+ * but no existing record is affected yet, the plan has a warning and is not refused. The check does not fail merely because configs or
+ * offsets cannot be read. A run (one execution of a plan) repeats the check while it moves replicas, using configs that are up to a minute
+ * old. If the check fails, the run cancels its reassignments and stops. A rollback is not checked.
  *
  * <p>Needs Kafka 2.4 or later. Immutable and thread-safe.
  */
@@ -87,8 +87,8 @@ public final class Reassignments {
     /**
      * Sets the maximum rate at which each broker may send and receive data for the moves. If not set, nothing is throttled.
      *
-     * @param rate the throttle rate, which must be at least 1 MB/s. It must also exceed the write rate of the moving partitions multiplied
-     *     by their replication factor
+     * @param rate the throttle rate, which must be at least 1 MB/s. It must also exceed the product of the moving partitions' write rate
+     *     and replication factor
      * @return a copy with this setting
      */
     public Reassignments throttle(DataRate rate) {
@@ -145,7 +145,7 @@ public final class Reassignments {
     }
 
     /**
-     * Reads the cluster and plans the moves that reach a goal and spread each topic over the brokers. Changes nothing.
+     * Reads the cluster and plans the moves that reach a goal. The plan also spreads each topic over the brokers. Changes nothing.
      *
      * @param goal the goal, for example {@link ReassignmentGoal.AddBrokers}
      * @return the moves and their reasons; a plan that cannot be executed has {@link ReassignmentPlan#problems}
@@ -173,7 +173,7 @@ public final class Reassignments {
     }
 
     /**
-     * Reads the cluster and plans how to make it survive the loss of a broker. The plan changes controllers, replicas and
+     * Reads the cluster and plans how to make the cluster survive the loss of a broker. The plan changes controllers, replicas and
      * {@code min.insync.replicas} in a safe order. Changes nothing. The policy can name nodes that have been permanently removed. If such a
      * node still appears to be running, this method waits up to 10 s, because Kafka takes that long to notice that a node has stopped.
      *
@@ -196,7 +196,7 @@ public final class Reassignments {
     /**
      * Reads back a plan that another process made, and checks it against the cluster. Changes nothing. The restored plan has the same goal
      * and the same moves, except for the moves of deleted topics. A run that empties a broker or a log dir also moves the replicas that
-     * were created there after planning.
+     * were created on that broker or log dir after planning.
      *
      * <p>A topic filter is stored as the names of the topics that it matched, so the plan excludes topics that were created later. Some
      * goals, such as a decommission, cover whole brokers. A plan with such a goal and a filter is refused if a new topic has replicas on
@@ -217,7 +217,7 @@ public final class Reassignments {
      * Reads back a durability plan that another process made, and checks it against the cluster. Changes nothing.
      *
      * @param json the result of {@link DurabilityPlan#toJson()}
-     * @return the plan, which has problems if it cannot be run. Otherwise, its fingerprint is unchanged unless one of its topics was
+     * @return the plan, which has problems if it cannot be run. A plan without problems keeps its fingerprint, unless one of its topics was
      *     deleted
      * @throws io.quorate.result.PlanChangedException if the policy now needs different steps from those in the stored plan
      * @throws IllegalArgumentException if {@code json} is not the JSON of an executable durability plan
@@ -271,18 +271,19 @@ public final class Reassignments {
      * Resumes an unfinished run, using only the {@linkplain #journal journal}. A run is unfinished if it failed, its process was killed, or
      * its handle was {@linkplain ReassignmentExecution#close closed} early.
      *
-     * <p>The resumed run keeps its goal, its id and any moves that it redirected to other brokers. A run that was being cancelled continues
-     * its rollback. The run also keeps its throttle and time window, unless this instance sets new ones. The
-     * {@linkplain #limits(AdmissionLimits) limits} always come from this instance. To abandon the run, or to continue after an
-     * {@code INCOMPLETE} result, make a new plan. This method throws the same exceptions as {@link #start(ReassignmentPlan)}.
+     * <p>The resumed run keeps its goal and its id. If the run had redirected a move to another broker, for example because the planned
+     * broker was offline, that move keeps its new destination. A run that was being cancelled continues its rollback. The run also keeps
+     * its throttle and time window, unless this instance sets new ones. The {@linkplain #limits(AdmissionLimits) limits} always come from
+     * this instance. To abandon the run, or to continue after an {@code INCOMPLETE} result, make a new plan. This method throws the same
+     * exceptions as {@link #start(ReassignmentPlan)}.
      *
      * <p>If {@linkplain io.quorate.claim.Claims claims} (expiring locks) are enabled, a run claims its brokers, so that other Quorate tools
-     * leave them alone. This method blocks until the claims of a killed process have expired, which takes up to 30 s by default.
-     * {@code start} blocks in the same way while the journal has an unfinished run. Both methods throw {@code ClaimException} if a
-     * conflicting claim is renewed during the wait, or expires in more than 5 minutes.
+     * leave them alone. This method blocks until the claims of a killed process have expired, which takes up to 30 s by default. If the
+     * journal has an unfinished run, {@code start} also waits for those claims to expire. Both methods throw {@code ClaimException} if a
+     * conflicting claim is renewed during the wait, or has more than 5 minutes left before it expires.
      *
-     * <p>If there is no run to resume, this method cleans up the throttles and {@code cordoned.log.dirs} settings that earlier runs had to
-     * leave on offline brokers.
+     * <p>If there is no run to resume, this method cleans up the throttles and {@code cordoned.log.dirs} settings that earlier runs could
+     * not restore because a broker was offline at the time.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
@@ -294,12 +295,12 @@ public final class Reassignments {
     }
 
     /**
-     * Resumes a durability run that was interrupted while it moved replicas, using only the journal. A run that was interrupted in any
-     * other step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
+     * Resumes a durability run that stopped early while it was moving replicas, using only the journal. A run that stopped in any other
+     * step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
      *
-     * <p>If a broker has died while receiving replicas, the run copies those replicas to another broker. If the dead broker already hosts
-     * fully copied replicas, the run cannot be resumed until you start the broker. Alternatively, decommission the broker, using the same
-     * journal, and make a new durability plan.
+     * <p>If a broker has died while receiving replicas, the run copies those replicas to another broker. However, if some replicas had
+     * already been fully copied to that broker before it died, the run cannot be resumed until you start the broker. Alternatively,
+     * decommission the broker, using the same journal, and make a new durability plan.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
@@ -338,8 +339,8 @@ public final class Reassignments {
      *
      * <p>A reassignment is not cancelled if its target replicas have changed since it was listed, or if fewer than
      * {@code min.insync.replicas} of the original replicas are in sync. With too few original replicas in sync, a cancellation would block
-     * producers, or cause an unclean leader election if the topic allows one. If {@code min.insync.replicas} cannot be read, all original
-     * replicas must be in sync.
+     * producers, or cause an unclean leader election if the topic allows one. If {@code min.insync.replicas} cannot be read, a reassignment
+     * is cancelled only if all its original replicas are in sync.
      *
      * <p>A cancellation changes no throttle; the result lists the throttles that remain. Kafka does not restore the order of the original
      * replicas. With ZooKeeper, Kafka 2.6 to 3.4.0 leaves the cancelled copies on disk (KAFKA-13972).

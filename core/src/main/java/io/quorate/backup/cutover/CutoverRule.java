@@ -19,9 +19,9 @@ public enum CutoverRule {
     ACLS_EQUAL("ACLs are the same", Consequence.CLIENTS_REFUSED),
     /** Client quotas match on both clusters. */
     QUOTAS_EQUAL("quotas are the same", Consequence.BEHAVIOUR_CHANGES),
-    /** Every source group has committed offsets on the target, and they are in range. */
+    /** Every source group has committed offsets on the target, and none of those offsets is out of range. */
     GROUPS_PRESENT("groups have committed offsets at the target", Consequence.RECORDS_LOST),
-    /** No group would skip unread records on the target, or reprocess more than {@link CutoverCheck.Builder#repeatBudget} allows. */
+    /** No group would skip unread records on the target, or reprocess more data than {@link CutoverCheck.Builder#repeatBudget} allows. */
     COMMITS_NOT_AHEAD("groups skip no records and reprocess few", Consequence.RECORDS_LOST),
     /** No group has active members on either cluster. */
     NO_ACTIVE_MEMBERS("groups have no members", Consequence.RECORDS_LOST),

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 /**
  * The result of checking an application's topics at start-up, which tells whether the application may start. The check compares the topics
  * with their declarations. Differences that {@linkplain TopicPolicies#isHarmful would harm the application} are violations; the others are
- * warnings. A rollback of the application can fail the check. For example, if the newer version shortened a topic's retention, the older
- * version finds a shorter retention than it declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a difference such as a
+ * warnings. The check can fail after the application is rolled back. For example, if the newer version shortened a topic's retention, the
+ * older version finds a shorter retention than it declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a difference such as a
  * shorter retention. Immutable.
  */
 public final class StartUpResult implements OperationResult {
@@ -79,7 +79,7 @@ public final class StartUpResult implements OperationResult {
         return violations;
     }
 
-    /** {@return the harmless differences, and what could not be verified} */
+    /** {@return the harmless differences, and warnings about anything that could not be verified} */
     public List<TopicDrift> warnings() {
         return warnings;
     }
@@ -103,7 +103,7 @@ public final class StartUpResult implements OperationResult {
      * Throws if the application should not start.
      *
      * @return this result
-     * @throws TopicsViolatedException with every violation and its remedy
+     * @throws TopicsViolatedException if the check failed; the exception lists every violation and its remedy
      */
     @Override
     @CanIgnoreReturnValue

@@ -20,11 +20,11 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Deletes a topic, using a plan that shows whether it is still in use. A deleted topic cannot be restored, and Kafka also deletes its
- * committed offsets.
+ * Deletes a topic, using a plan that shows whether the topic is still in use. A deleted topic cannot be restored, and Kafka also deletes
+ * the offsets that consumer groups have committed for it.
  *
- * <p>A plan to delete an internal topic is refused. If groups or logs cannot be read, the plan says so but is not refused. The plan cannot
- * detect consumers that have no group.
+ * <p>A plan to delete an internal topic is refused. If the groups or the topic's log offsets cannot be read, the plan says so but is not
+ * refused. The plan cannot detect consumers that have no group.
  *
  * <p>This class needs Kafka 3.1 or later. The principal needs DELETE on the topic, and also DESCRIBE on the groups so that the plan can
  * list them. If no broker responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns
@@ -79,8 +79,8 @@ public final class TopicDeletion {
      * differs from the one in the plan.
      *
      * <p>The deletion is also refused if a group that reads the topic has become active or has fallen further behind since planning.
-     * Records that were written after planning block the deletion too. However, new records are allowed if the topic's newest record was
-     * less than a minute old at planning time, because the plan then already warned of a running producer.
+     * Records that were written after planning block the deletion too. However, new records do not block the deletion if the topic's newest
+     * record was less than a minute old at planning time, because in that case the plan has already warned that a producer is running.
      *
      * @param plan the plan
      * @param consents the consents, which must include {@code DATA_LOSS} for the topic even if the topic is empty

@@ -22,8 +22,8 @@ public interface TopicReassignment extends AutoCloseable {
      *
      * @param isDone whether every partition has as many replicas as declared
      * @param describe a human-readable summary of the completed and incomplete changes
-     * @param undone the topics that did not reach their declared replication factor, each with the reason; all other topics reached theirs.
-     *     The map is empty if all topics succeeded, or if it is unknown which topics succeeded
+     * @param undone the topics that did not reach their declared replication factor, each with the reason. If the map has entries, all
+     *     other topics succeeded. An empty map means either that all topics succeeded, or that it is unknown which ones did
      */
     record Result(boolean isDone, String describe, Map<String, String> undone) implements OperationResult {
         /** Copies the map. */
@@ -48,7 +48,7 @@ public interface TopicReassignment extends AutoCloseable {
     /**
      * Sets or changes the replication throttle.
      *
-     * @param bytesPerSecond the rate limit of each broker, in each direction
+     * @param bytesPerSecond the rate limit of each broker, which applies separately to sending and to receiving
      * @throws IllegalArgumentException if the rate is too low; nothing was changed
      */
     void throttle(long bytesPerSecond);

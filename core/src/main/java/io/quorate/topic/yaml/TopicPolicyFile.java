@@ -61,9 +61,9 @@ import java.util.List;
  * {@code topicName} is outside {@code spec}. A file is also refused if an annotation makes Strimzi ignore one of its resources
  * ({@code strimzi.io/managed: "false"}, {@code strimzi.io/pause-reconciliation: "true"}).
  *
- * <p>In both Strimzi resources and scripts, a topic that is declared without a replication factor gets the cluster's default. If a topic is
- * declared without a partition count, a reconciler checks the existing topic against the declaration, but does not create the topic if it
- * is missing.
+ * <p>In both Strimzi resources and scripts, a topic that is declared without a replication factor gets the cluster's default. A topic that
+ * is declared there without a partition count is never created by a reconciler. If such a topic already exists, it is still checked against
+ * its declaration.
  *
  * <p>A shell script or Windows batch file is read as text, up to 2 MiB, including commands wrapped in {@code docker exec}, {@code sh -c} or
  * {@code ssh}. Files that it calls are not followed, and all its commands are assumed to target one cluster. Variables are allowed in the
@@ -71,15 +71,16 @@ import java.util.List;
  * is refused if it has:
  *
  * <ul>
- *   <li>a variable or substitution in a topic's name or settings, in place of options, or in place of the command
+ *   <li>a variable or substitution that is part of a topic's name or settings, or that stands for options or for the command itself
  *   <li>a topic command that is run through {@code xargs}
- *   <li>a {@code --create} that depends on an {@code if}, a {@code case} or a test, or is in a function that is never called directly
+ *   <li>a {@code --create} that depends on an {@code if}, a {@code case} or a shell test, or is in a function that is never called directly
  *   <li>a {@code --create} that an earlier {@code exit}, {@code return} or {@code goto} can skip
  *   <li>a {@code --create} that is passed to a program or function that is not known to run its arguments
  *   <li>a topic command with {@code --replica-assignment} or {@code --alter}
  *   <li>a {@code kafka-configs --alter} command for a topic
  *   <li>a {@code --delete} of a topic that the script has already created
- *   <li>any of the previous three kinds of command, run through a variable or a function
+ *   <li>a {@code --replica-assignment}, {@code --alter} or {@code --delete} command as described above, even if the script runs it through
+ *       a variable or a function
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *

@@ -51,7 +51,7 @@ public record PlanWarning(Kind kind, String text) implements Finding {
          * lower maximum record size, or lacks tiered storage.
          */
         RECEIVER_SETTINGS,
-        /** Some topics use tiered storage. The plan's advice to reduce retention does not apply to these topics. */
+        /** Some topics use tiered storage. If the plan advises reducing retention, that advice does not apply to these topics. */
         TIERED_STORAGE
     }
 

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plan of the replica moves that achieve the goal of a {@link ReassignmentRequest}. The plan includes the reason for each move, and a
- * lower bound on how much any plan would have to move. If the goal cannot be reached, the plan lists the problems instead.
+ * lower bound on the amount that any plan for this goal would have to move. If the goal cannot be reached, the plan lists the problems
+ * instead.
  *
  * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
  */
@@ -125,8 +126,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * {@return the replicas to which the plan assigns a log dir} For all other replicas, the broker chooses the log dir by partition count.
-     * The plan assigns a log dir to a new replica if the broker's own choice could fill a disk.
+     * {@return the replicas to which the plan assigns a log dir} For all other replicas, the broker chooses the log dir that has the fewest
+     * partitions. The plan assigns a log dir to a new replica if the broker's own choice could fill a disk.
      */
     public List<LogDirMove> logDirMoves() {
         return explanation.logDirMoves();
@@ -177,7 +178,7 @@ public final class ReassignmentPlan implements Plan {
      * Verifies the plan with code that is independent of the planner. The method checks that the plan follows every rule of the request,
      * and that its figures are correct. It also checks whether the cluster has changed since the plan was made.
      *
-     * @param state the cluster as it is now; {@link #before()} to check the plan alone
+     * @param state the cluster as it is now. To check only the plan itself, pass {@link #before()}
      * @return the errors in the plan and the changes in the cluster
      */
     public PlanVerification verify(ReplicaMap state) {
@@ -236,8 +237,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * {@return sentences of advice on the data that the plan copies} The advice gives the amount of data, a suggested throttle, and the
-     * topics that account for most of the data. The list is empty if the plan copies no data.
+     * {@return human-readable advice about the data that the plan copies} The advice gives the amount of data, a suggested throttle, and
+     * the topics that account for most of the data. The list is empty if the plan copies no data.
      */
     public List<String> copyAdvice() {
         return CopyAdvice.of(this);

@@ -44,21 +44,21 @@ import org.jspecify.annotations.Nullable;
  *       environment variables
  * </ul>
  *
- * <p><b>Other broker addresses are not redirected to the test cluster.</b> Set them to <code>${bootstrap.servers}</code> yourself. You must
- * do so for the application's custom properties, and for an address that is configured on an individual Quarkus or Micronaut channel or
- * client. If the application runs from a jar, you must also do so for an address that is configured on an individual Spring Cloud Stream
- * binding or named binder.
+ * <p><b>Broker addresses that the application reads from any other setting are not redirected to the test cluster.</b> Set them to
+ * <code>${bootstrap.servers}</code> yourself. You must do so for the application's custom properties, and for an address that is configured
+ * on an individual Quarkus or Micronaut channel or client. If the application runs from a jar, you must also do so for an address that is
+ * configured on an individual Spring Cloud Stream binding or named binder.
  *
  * <p>If a client from the kafka-clients library has a bootstrap address outside the test cluster, a Java agent stops the client before it
- * connects, and the check fails. There are two exceptions. A client may use an address that you pass to a method of this class as
- * {@code host:port}. A client may also use any {@link TestCluster} that is open in the test's JVM when the process starts. The report names
- * these addresses.
+ * connects, and the check fails. The agent allows two kinds of outside address. The first is an address that you pass to a method of this
+ * class as {@code host:port}. The second is the address of another {@link TestCluster} in the test's JVM, provided that this cluster is
+ * open when the application starts. The report names these addresses.
  *
  * <p>The placeholder <code>${quorate.instance}</code> resolves to 1 in the first instance of the application. It resolves to 2 in a
  * {@linkplain DeliveryCheck#allowSecondInstance second instance}, even after that instance is restarted.
  *
- * <p>Spring Boot's database connection pool is set to wait one second for a connection instead of 30, so that calls fail while the database
- * is down.
+ * <p>The check configures Spring Boot's database connection pool to wait one second for a connection instead of 30, so that calls fail
+ * while the database is down.
  */
 public final class TestApplication {
     /** Of plain clients, Quarkus and Micronaut. */
@@ -164,8 +164,8 @@ public final class TestApplication {
     }
 
     /**
-     * Sets an environment variable. The process inherits the test's variables, except {@code KAFKA_*} and variables with JVM options. An
-     * inherited variable with broker addresses, such as {@code AUDIT_KAFKA_SERVERS}, is redirected to the test cluster.
+     * Sets an environment variable. The process inherits the test's variables, except {@code KAFKA_*} and variables that set JVM options.
+     * An inherited variable that holds broker addresses, such as {@code AUDIT_KAFKA_SERVERS}, is redirected to the test cluster.
      *
      * @param name the name
      * @param value the value

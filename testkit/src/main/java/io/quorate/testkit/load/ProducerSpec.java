@@ -58,7 +58,8 @@ public final class ProducerSpec {
      * @param settings the producer configs. By default, {@code max.block.ms} is 5 seconds and {@code transaction.timeout.ms} is 20 seconds,
      *     so that a workload can be stopped while its cluster is down. All other configs have Kafka's defaults
      * @return the producer
-     * @throws IllegalArgumentException if the settings include a serializer or {@code acks=0}, under which nothing is ever acknowledged
+     * @throws IllegalArgumentException if the settings include a serializer or {@code acks=0}. With {@code acks=0}, no record would ever be
+     *     acknowledged
      */
     public static ProducerSpec of(String name, Map<String, ?> settings) {
         return new ProducerSpec(name, Map.copyOf(settings), TransactionShape.DEFAULT);

@@ -146,7 +146,10 @@ public final class WorkloadReport {
         return faults.abortedRead();
     }
 
-    /** {@return how often committed offsets of the group moved backwards} See {@link RecordFaults#commitRegressions()}. */
+    /**
+     * {@return the number of times that a committed offset of the workload's consumer group moved backwards} See
+     * {@link RecordFaults#commitRegressions()}.
+     */
     public long commitRegressions() {
         return faults.commitRegressions();
     }
@@ -194,8 +197,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * {@return the longest time during which any one partition delivered no record to the group while the load was running} This is the
-     * maximum of {@link PartitionReport#longestTimeWithoutDelivery()} over all partitions.
+     * {@return the longest time during which any one partition delivered no record to the workload's consumer group while the load was
+     * running} This is the maximum of {@link PartitionReport#longestTimeWithoutDelivery()} over all partitions.
      */
     public Duration longestTimeWithoutDelivery() {
         return partitions.values().stream()
@@ -259,8 +262,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the latency from a record's scheduled send time to the end of the poll that returned it. Redeliveries of a record are
-     * measured too.
+     * Returns the latency from a record's scheduled send time to the end of the poll that returned it. If a record is delivered more than
+     * once, each delivery is measured.
      *
      * @return the percentiles
      */

@@ -150,7 +150,7 @@ public final class MigrationObserver {
     }
 
     /**
-     * Queries each node only for the state that determines the migration phase.
+     * Queries each node for the state that determines the migration phase, and reads nothing else.
      *
      * @param brokers the ids of the cluster's brokers; those that do not respond are reported in {@link MigrationSigns#unseen()}
      * @return the migration state that each node reports
@@ -252,7 +252,7 @@ public final class MigrationObserver {
 
         /**
          * Assumes that the principal is authorized to describe every topic. The assumption applies only if Quorate cannot verify the
-         * authorization. A run is still refused if topics are known to be hidden from the principal.
+         * authorization. A migration is still refused if topics are known to be hidden from the principal.
          *
          * @return this builder
          */
