@@ -116,7 +116,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Authenticates with any SASL mechanism. For Amazon MSK with IAM, with {@code aws-msk-iam-auth} on the class path:
+     * Authenticates with any SASL mechanism. This example for Amazon MSK with IAM needs {@code aws-msk-iam-auth} on the class path:
      *
      * <pre>
      * ClientSecurity.sasl("AWS_MSK_IAM", new Password("software.amazon.msk.auth.iam.IAMLoginModule required;"))
@@ -155,8 +155,8 @@ public final class ClientSecurity {
     }
 
     /**
-     * Sets {@code sasl.client.callback.handler.class}, which supplies credentials whenever a connection authenticates. The
-     * mechanism {@code AWS_MSK_IAM} needs one.
+     * Sets {@code sasl.client.callback.handler.class}. The handler supplies credentials whenever a connection authenticates. The mechanism
+     * {@code AWS_MSK_IAM} needs one.
      *
      * @param handler a public class with a public constructor without arguments; Kafka creates the instances
      * @return a copy with the handler
@@ -167,7 +167,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Sets {@code sasl.login.callback.handler.class}, which obtains and refreshes tokens for {@code OAUTHBEARER}, for example from a
+     * Sets {@code sasl.login.callback.handler.class}. The handler obtains and refreshes tokens for {@code OAUTHBEARER}, for example from a
      * cloud's workload identity. This handler replaces the handler that {@link #oauthBearer} sets.
      *
      * @param handler a public class with a public constructor without arguments; Kafka creates the instances

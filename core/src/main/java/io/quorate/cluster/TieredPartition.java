@@ -40,12 +40,15 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
      */
     public record Backlog(long bytes, long overdueBytes, long segmentBytes) {}
 
-    /** {@return whether the backlog is known to exceed two full segments: the active one, and one that is being uploaded} */
+    /**
+     * {@return whether the backlog is known to exceed twice {@code segment.bytes}} A backlog of up to two segments is normal, because one
+     * segment is active while the previous one is being uploaded.
+     */
     public boolean isBehind() {
         return backlog.filter(known -> known.bytes() > 2 * known.segmentBytes()).isPresent();
     }
 
-    /** {@return whether more than two full segments are known to be past local retention, and kept because they are not uploaded} */
+    /** {@return whether more than two full segments are known to be past local retention, but are still waiting to be uploaded} */
     public boolean blocksRetention() {
         return backlog.filter(known -> known.overdueBytes() > 2 * known.segmentBytes())
                 .isPresent();

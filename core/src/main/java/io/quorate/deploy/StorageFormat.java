@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The arguments of {@code kafka-storage} that format the storage of a node. The command is safe to run at each start: formatted storage is
- * left unchanged, and storage of another cluster is refused.
+ * The arguments of {@code kafka-storage} that format the storage of a node. The command is safe to run at each start, because it leaves
+ * formatted storage unchanged. The command fails if the storage was formatted for another cluster.
  *
  * <p>For a {@linkplain ClusterTopology#isForNewCluster() new cluster} with a dynamic quorum, the arguments name the initial voters, whose
  * directory ids are derived from the cluster id and the node id. For a topology that results from {@link ClusterTopology#changeFrom}, the
@@ -95,8 +95,8 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
      * Returns the command for a POSIX shell, with each argument quoted as needed. In the paths of the tool and of the config file, the
      * shell still expands variables and a leading {@code ~/}.
      *
-     * @param tool the path of {@code kafka-storage.sh}. Text that begins with a letter, such as {@code sudo kafka-storage.sh}, is taken as
-     *     a command and not quoted
+     * @param tool the path of {@code kafka-storage.sh}, or a command that runs it, such as {@code sudo kafka-storage.sh}. If the value
+     *     begins with a letter, it is treated as a command and inserted without quotes
      * @return a single shell command
      */
     public String shell(String tool) {

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The risk of changing one config. Topic policies, {@code configs()} and restores all use this assessment. This type is internal; it is
- * public only because another Quorate package uses it.
+ * The risk of changing one config. Topic policies, {@code Quorate.configs()} and restores all use this assessment. This type is internal;
+ * it is public only because another Quorate package uses it.
  *
  * @param risk the risk category
  * @param reason the consequence of the change
@@ -21,7 +21,7 @@ import org.apache.kafka.common.config.ConfigResource;
 public record ConfigRisk(Risk risk, String reason) {
     static final String WARNING = "warning: ";
 
-    /** {@return the warning, if any, for a change that needs no consent because it is unlikely to cause harm} */
+    /** {@return the warning, if any, for a change that is unlikely to cause harm and so does not need the caller's consent} */
     public Optional<String> warning() {
         return reason.startsWith(WARNING) ? Optional.of(reason.substring(WARNING.length())) : Optional.empty();
     }
@@ -54,8 +54,9 @@ public record ConfigRisk(Risk risk, String reason) {
      *
      * @param topic the observed topic
      * @param key the Kafka config name
-     * @param before the effective configs now; a config that is missing from the map is unknown, and its worst value is assumed
-     * @param after the effective configs after the whole change; the worst value is also assumed for a config that is missing here
+     * @param before the effective configs now. A config that is missing from the map is unknown, and is assumed to have the value that
+     *     makes the change riskiest
+     * @param after the effective configs after the whole change. Missing configs are treated as for {@code before}
      * @return one {@link Risk#SAFE} entry, or every risk with the most severe first
      */
     public static List<ConfigRisk> between(

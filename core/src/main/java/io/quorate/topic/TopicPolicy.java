@@ -121,15 +121,16 @@ public final class TopicPolicy {
         return configs;
     }
 
-    /** {@return whether the topic is declared keyed or compacted: adding partitions then breaks per-key ordering} */
+    /** {@return whether the policy declares a keyed or compacted topic} Adding partitions to such a topic breaks per-key ordering. */
     public boolean isKeyed() {
         return traits.contains(Trait.KEYED)
                 || configs.getOrDefault("cleanup.policy", "").contains("compact");
     }
 
     /**
-     * {@return whether the policy is exact} An exact policy reports each undeclared config override as a violation, and makes every
-     * violation fail an application's start-up check.
+     * {@return whether the policy is exact} An exact policy reports each undeclared config override as a violation. Every violation of an
+     * exact policy counts as {@linkplain TopicPolicies#isHarmful harmful}, so it fails the topic check that an application runs at
+     * start-up.
      */
     public boolean isExact() {
         return traits.contains(Trait.EXACT);
@@ -208,7 +209,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets the exact partition count. If no count is set, any count is accepted, and the topic is created only if it is
+         * Sets the exact partition count. If no count is set, any count is accepted, and a missing topic is created only if it is
          * {@linkplain #coPartitionedWith co-partitioned}.
          *
          * @param count the partition count; must be at least 1
@@ -393,8 +394,9 @@ public final class TopicPolicy {
         }
 
         /**
-         * Reports each undeclared config override as a violation, and makes every violation fail an application's start-up check. By
-         * default, undeclared overrides are reported for information only.
+         * Reports each undeclared config override as a violation. Every violation of this policy then counts as
+         * {@linkplain TopicPolicies#isHarmful harmful}, so it fails the topic check that an application runs at start-up. By default,
+         * undeclared overrides are reported for information only.
          *
          * @return this builder
          */
@@ -404,8 +406,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Requires declared values to be set on the topic itself. By default an equal broker default is accepted, although that default can
-         * change later.
+         * Requires declared values to be set on the topic itself. If you do not call this method, the topic may also inherit a declared
+         * value from the broker default, although that default can change later.
          *
          * @return this builder
          */
@@ -415,7 +417,7 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets the required topic id, which detects a topic that was deleted and recreated.
+         * Sets the required topic id. A different id shows that the topic was deleted and recreated.
          *
          * @param topicId the id
          * @return this builder

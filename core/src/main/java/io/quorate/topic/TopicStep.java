@@ -21,8 +21,8 @@ public sealed interface TopicStep {
     String describe();
 
     /**
-     * Creates a topic. A topic that has three or more replicas and declares no {@code min.insync.replicas} gets the value 2 for that config
-     * if the cluster's default is below 2.
+     * Creates a topic. This step sets {@code min.insync.replicas} to 2 if that config is not declared, the cluster's default is below 2,
+     * and the topic has three or more replicas.
      *
      * @param topic the topic name
      * @param partitions the partition count

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The security settings of listeners. The settings contain no secrets: each secret is a file in a directory on each node, which is how
- * Kubernetes and Docker mount secrets. The {@code server.properties} refers to these files through Kafka's {@code DirectoryConfigProvider}.
+ * Kubernetes and Docker mount secrets. Each node's {@code server.properties} refers to these files through Kafka's
+ * {@code DirectoryConfigProvider}.
  *
  * <p>The files are {@code keystore.p12}, {@code truststore.p12}, {@code store-password}, and, if the inter-broker listener uses SASL,
  * {@code user-password}. Password files must not end with a line break.
@@ -69,7 +70,7 @@ public final class TopologySecurity {
         return clientCertificates;
     }
 
-    /** {@return the SCRAM mechanism that clients authenticate with, or empty without SASL} */
+    /** {@return the SCRAM mechanism that clients authenticate with, or empty if SASL is disabled} */
     public Optional<String> saslMechanism() {
         return saslMechanism;
     }

@@ -28,7 +28,7 @@ public sealed interface RestoreStep {
         CREATE,
         /** The item exists and will be changed. */
         CHANGE,
-        /** The item matches the backup, or is a group that has advanced since the backup. */
+        /** The item matches the backup, or is a group whose offsets have advanced since the backup. */
         SAME,
         /** The item differs from the backup, but the change is refused; the step includes a remedy. */
         REFUSED,
@@ -144,7 +144,7 @@ public sealed interface RestoreStep {
      * @param scope the resource type
      * @param name the resource name
      * @param values the values by key
-     * @param before the current overrides for these keys; an absent key is inherited
+     * @param before the current overrides for these keys; a key is absent if the resource inherits its value
      */
     record SetConfigs(ConfigScope scope, String name, Map<String, String> values, Map<String, String> before)
             implements RestoreStep {
@@ -174,7 +174,7 @@ public sealed interface RestoreStep {
      * Sets quotas of an entity. Its other quotas are unchanged.
      *
      * @param quota the entity and the values to set
-     * @param before the current values; an absent key is not set on the entity
+     * @param before the current values; a key is absent if that quota is not set on the entity
      */
     record SetQuota(QuotaBackup quota, Map<String, Double> before) implements RestoreStep {
         /** Copies the current values, sorted by key. */
@@ -221,7 +221,7 @@ public sealed interface RestoreStep {
     }
 
     /**
-     * Commits offsets for a group without members. A group that does not exist is created empty, and expires after
+     * Commits offsets for a group that has no members. A group that does not exist is created empty, and expires after
      * {@code offsets.retention.minutes} (default 7 days) if it is not used.
      *
      * @param group the group

@@ -49,11 +49,11 @@ public enum LintRule {
     K20("Pods cannot find each other at startup"),
     /** Kubernetes service link variables cause the container image to discard its configuration. */
     K21("Service link variables break the image's configuration"),
-    /** Nothing stops two nodes from being drained at once. */
+    /** Nothing stops two Kafka nodes from being evicted at once when machines are drained. */
     K22("Nothing stops two nodes from being drained at once"),
-    /** Several nodes may be scheduled on one machine. */
+    /** Several Kafka nodes may be scheduled on one machine. */
     K23("Several nodes may be scheduled on one machine"),
-    /** Racks are set on only some brokers, or are all the same. */
+    /** Only some brokers have a rack, or all brokers have the same rack. */
     K24("Racks are set on only some brokers, or are all the same"),
     /** The settings do not match the container image. */
     K25("The settings do not match the image"),

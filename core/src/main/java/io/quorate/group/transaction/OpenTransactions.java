@@ -40,7 +40,7 @@ import org.apache.kafka.common.TopicPartition;
  *       1000 per request, and only partitions where they differ are examined further.
  *   <li>The leaders of those partitions report the producers that have open transactions. Each transaction is then looked up on the
  *       transaction coordinators.
- *   <li>Consumer groups are read only if a long-running or hanging transaction is found.
+ *   <li>If a long-running or hanging transaction is found, the search also reads the consumer groups to identify those that may be blocked.
  * </ol>
  *
  * <p>Requires Kafka 3.0 or later. The principal needs {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without
@@ -217,8 +217,8 @@ public final class OpenTransactions {
 
         /**
          * Reports every transaction that has been open for this long, including healthy ones. By default, a transaction is reported only if
-         * it is older than {@link #LONGER_THAN_ALLOWED}. In that default case, an {@code ONGOING} transaction must also be a minute past
-         * its own {@code transaction.timeout.ms}.
+         * it is older than {@link #LONGER_THAN_ALLOWED}. In that default case, an {@code ONGOING} transaction must also have exceeded its
+         * own {@code transaction.timeout.ms} by a minute.
          *
          * <p>The age of a hanging transaction is measured from the timestamp of its last record.
          *

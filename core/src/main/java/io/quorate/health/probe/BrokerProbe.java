@@ -33,7 +33,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one record through each broker with {@code acks=all}, reads it back, and measures both latencies. This detects a broker that is
+ * Writes one record to each broker with {@code acks=all}, reads it back, and measures both latencies. This detects a broker that is
  * registered but hung, which metadata does not show.
  *
  * <p>The probe topic has one partition for each broker, and that broker normally leads the partition. Only {@link #prepareTopic} creates
@@ -70,8 +70,8 @@ public final class BrokerProbe implements AutoCloseable {
     }
 
     /**
-     * Creates the probe topic, or adds partitions for new brokers. Changes nothing if each online broker has its partition. Call it once,
-     * and again after you add brokers.
+     * Creates the probe topic, or adds partitions for new brokers. Changes nothing if the topic already has a partition for each online
+     * broker. Call it once, and again after you add brokers.
      *
      * @return a human-readable summary of the changes
      * @throws ProbeTopicException if the topic could not be created
@@ -85,7 +85,7 @@ public final class BrokerProbe implements AutoCloseable {
     }
 
     /**
-     * Sends a record through each online broker and reads it back. This method blocks for at most a few times the configured
+     * Sends a record to each online broker and reads it back. This method blocks for at most a few times the configured
      * {@linkplain Builder#timeout timeout}. The first run opens the connections, so it takes longer.
      *
      * @return a result for each online broker

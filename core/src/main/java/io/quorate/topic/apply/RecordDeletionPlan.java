@@ -62,7 +62,7 @@ public final class RecordDeletionPlan implements Plan {
      *
      * @param groupId the group id
      * @param partition the partition
-     * @param commit its committed offset; empty if it reads the topic and has none in this partition
+     * @param commit its committed offset; empty if the group reads the topic but has not committed an offset for this partition
      * @param unread how many of the deleted offsets it has not read
      * @param needsMove whether its committed offset would be out of range, so that {@code auto.offset.reset} decides where it resumes. This
      *     is {@code false} for a share group, because the brokers advance its start offset
@@ -109,7 +109,10 @@ public final class RecordDeletionPlan implements Plan {
         return cuts;
     }
 
-    /** {@return the groups that have not consumed up to the new log start offset} The result is partial if more groups may be affected. */
+    /**
+     * {@return the groups that have not consumed up to the new log start offset} The result is partial if some affected groups may be
+     * missing from the list.
+     */
     public Observed<List<AffectedGroup>> groups() {
         return groups;
     }

@@ -15,8 +15,8 @@ import java.util.Optional;
  * Limits on how much data a reassignment run copies at the same time. The limits affect load and speed, but not safety.
  *
  * <p>By default, a throttled run has extra limits for large replicas, because a copy never finishes if its share of the throttle is below
- * the partition's write rate. A replica is large if copying it at the full throttle takes at least two seconds and at least one poll
- * interval.
+ * the partition's write rate. A replica is large if copying it at the full throttle takes at least two seconds. If the executor's poll
+ * interval is longer than two seconds, that interval is the threshold instead.
  *
  * <p>The run copies at most three large replicas to or from a broker at a time. With a throttle above 150 MB/s, the limit is instead one
  * large replica for each 50 MB/s. The run starts no further large copy on a broker while newly produced records use an eighth or more of
@@ -35,7 +35,7 @@ public final class AdmissionLimits {
     /**
      * The order in which a run starts equally urgent moves. More urgent moves start first. A move is most urgent if its partition has a
      * replica on a lost broker and its ISR is at or below {@code min.insync.replicas}. A move is least urgent if its partition is
-     * under-replicated but has not lost a broker.
+     * under-replicated but has no replica on a lost broker.
      */
     public enum Order {
         /** Small partitions move first, so that many moves finish early. */
@@ -147,7 +147,8 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Limits the bytes in flight to one broker. A single partition may exceed the limit. If not set, bytes are not limited.
+         * Limits the bytes in flight to one broker. A partition that is larger than the limit is still copied, but only when no other bytes
+         * are in flight to that broker. If not set, bytes are not limited.
          *
          * @param bytes the maximum number of bytes; must be at least 1
          * @return this builder
@@ -177,8 +178,8 @@ public final class AdmissionLimits {
 
         /**
          * Adds all new replicas of a partition at once. They then all fetch from the leader at the same time. If not set, a partition
-         * larger than 1 MiB gets one new replica at a time. Replicas on unusable brokers, such as offline brokers, are always replaced
-         * together.
+         * larger than 1 MiB gets one new replica at a time. Replicas on unusable brokers, such as offline brokers, are always replaced all
+         * at once.
          *
          * @return this builder
          */

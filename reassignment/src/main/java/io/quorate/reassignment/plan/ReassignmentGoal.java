@@ -22,11 +22,11 @@ import java.util.stream.IntStream;
  * checked:
  *
  * <ul>
- *   <li>{@code Decommission}, {@code ReplaceBroker} and {@code EvacuateLeadership} are refused, unless the hidden topics are known and the
- *       request's {@linkplain ReassignmentRequest.Builder#topics topic filter} excludes all of them.
+ *   <li>{@code Decommission}, {@code ReplaceBroker} and {@code EvacuateLeadership} are refused, unless the names of the hidden topics are
+ *       known and the request's {@linkplain ReassignmentRequest.Builder#topics topic filter} excludes all of them.
  *   <li>{@code RelieveBrokers}, {@code RelieveDisks}, {@code EvenLogDirs} and {@code EmptyLogDir} are refused.
- *   <li>{@code ExplicitTarget}, {@code MoveTopics}, and {@code ChangeReplicationFactor} for named topics are allowed. {@code MoveTopics}
- *       does not complete if one of its own topics is hidden.
+ *   <li>{@code ExplicitTarget} and {@code MoveTopics} are allowed. {@code ChangeReplicationFactor} is allowed if it applies only to named
+ *       topics. {@code MoveTopics} does not complete if one of its own topics is hidden.
  *   <li>Other goals cover only the visible topics, and report this limitation.
  * </ul>
  *
@@ -57,8 +57,9 @@ public sealed interface ReassignmentGoal {
     /**
      * Moves all replicas off the given brokers, even if they are offline. Name all lost brokers in one goal, because an offline broker that
      * is not named keeps its replicas. Before Kafka 4.3, a partition that keeps an offline replica cannot finish moving until that broker
-     * is back. If the partition is also below {@code min.insync.replicas}, its move cannot be cancelled either. The planner therefore
-     * refuses such a move when it plans from an observed cluster state. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     * is back. If the partition is also below {@code min.insync.replicas}, its move cannot be cancelled either. When the planner works from
+     * an observed cluster state, it refuses a move that could neither finish nor be cancelled. Uses {@link MovementPolicy#FORCED_ONLY} by
+     * default.
      *
      * @param brokers the node ids of the brokers to remove
      */
@@ -134,9 +135,9 @@ public sealed interface ReassignmentGoal {
      * Moves replicas off the fullest brokers until no broker stores more than a given multiple of its fair share of the bytes. The plan
      * moves nothing else, and copies as few bytes as possible.
      *
-     * <p>The plan is empty and has a warning if the improvement would be too small. The plan must reduce the bytes above the limit by more
-     * than a threshold on at least one broker. By default, the threshold is 2 % of the total size of that broker's replicas, counting only
-     * those that are allowed to move. This percentage is two fifths of the
+     * <p>The plan is empty and has a warning if the improvement would be too small. A broker's excess is the number of bytes that it stores
+     * above the limit. The excess of at least one broker must fall by more than a threshold. By default, the threshold is 2 % of the total
+     * size of that broker's replicas, counting only those that are allowed to move. This percentage is two fifths of the
      * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}.
      *
      * <p>If a plan warns that a broker stays above the limit, a second plan may move more off that broker, because the planner does not try
@@ -198,10 +199,10 @@ public sealed interface ReassignmentGoal {
      * bytes, plus the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}. Shares are proportional to disk
      * size, if known. Nothing crosses the network, and as few bytes as possible are copied.
      *
-     * <p>The plan is empty if the improvement would be too small. The plan must reduce the bytes above the limit by at least a threshold in
-     * one or more log dirs. By default, the threshold is 2 % of the total size of that log dir's replicas, counting only those that are
-     * allowed to move. This percentage is two fifths of the tolerance. Without the threshold, normal traffic would give every new plan
-     * something to move.
+     * <p>The plan is empty if the improvement would be too small. A log dir's excess is the number of bytes that it stores above its limit.
+     * The excess of one or more log dirs must fall by at least a threshold. By default, the threshold is 2 % of the total size of that log
+     * dir's replicas, counting only those that are allowed to move. This percentage is two fifths of the tolerance. Without the threshold,
+     * normal traffic would give every new plan something to move.
      *
      * <p>If a replica fits nowhere else, a log dir may exceed its limit by one fifth of the tolerance to take that replica. This margin
      * also keeps normal traffic from causing moves in the next plan.

@@ -18,12 +18,12 @@ import java.util.Optional;
  * wait for the window to open. The timeout for a run that makes no progress does not include this wait.
  *
  * <p>Running copies are throttled outside the window even if the run has no throttle of its own. A window therefore needs the same ACLs as
- * a throttled move. If a follower that already hosts a moving partition falls out of sync, the window's throttle also applies to that
- * follower. Once the running copies have finished, the throttle is removed until the window opens.
+ * a throttled move. If an existing follower of a moving partition falls out of sync, the window's throttle also applies to that follower.
+ * Once the running copies have finished, the throttle is removed until the window opens.
  *
  * <p>If the process that runs the reassignment crashes, the brokers keep the last throttle rate until the run is resumed.
- * {@link io.quorate.reassignment.Reassignments#resume()} continues the run with the same window. To continue or roll back outside the
- * window, close the run, and start the same plan with the same journal and no window.
+ * {@link io.quorate.reassignment.Reassignments#resume()} continues the run with the same window. If you need to continue or roll back
+ * outside the window, first close the run. Then start the same plan with the same journal and no window.
  */
 public final class TimeWindow {
     private final LocalTime start;

@@ -13,9 +13,9 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * A running Kafka cluster for a test. It stops on {@link #close()}, or when this JVM exits or is killed. A cluster that
- * you {@link #connect} to, or whose containers you pass to {@code KafkaContainers}, keeps running. An operation that
- * the cluster does not support throws an {@link UnsupportedOperationException} and changes nothing.
+ * A running Kafka cluster for a test. It stops on {@link #close()}, or when this JVM exits or is killed. However, the cluster keeps running
+ * if you obtained it from {@link #connect}, or by passing your own containers to {@code KafkaContainers}. An operation that the cluster
+ * does not support throws an {@link UnsupportedOperationException} and changes nothing.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.builder().nodes(3).start()) {
@@ -86,7 +86,7 @@ public interface TestCluster extends AutoCloseable {
     Optional<Endpoint> zooKeeper();
 
     /**
-     * Returns the properties that any client needs to connect, with backoffs short enough for tests. With security, the
+     * Returns the properties that any client needs to connect, with backoffs short enough for tests. If authentication is enabled, the
      * client authenticates as the super user, to whom ACLs do not apply.
      *
      * @return a copy of the client properties
@@ -107,7 +107,7 @@ public interface TestCluster extends AutoCloseable {
 
     /**
      * Gives the nodes a new key and certificate from the same authority, without a restart, and waits until every running broker presents
-     * the certificate to new connections. Open connections are unaffected. Controllers load it at their next start.
+     * the certificate to new connections. Open connections are unaffected. Controllers load the certificate at their next start.
      *
      * @throws IllegalStateException if the testkit did not issue the nodes' certificates
      * @throws TestClusterException if a broker does not load the certificate
@@ -217,8 +217,8 @@ public interface TestCluster extends AutoCloseable {
     }
 
     /**
-     * Sets properties that a node reads at its next start. They override all others, including the testkit's. Requires
-     * {@link BackEnd#PROCESSES}.
+     * Sets properties that a node reads at its next start. They override any other values for the same keys, including those that the
+     * testkit sets. Requires {@link BackEnd#PROCESSES}.
      *
      * @param nodeId the node
      * @param set the properties to set
@@ -276,7 +276,7 @@ public interface TestCluster extends AutoCloseable {
     void keepFiles();
 
     /**
-     * Kills all nodes and deletes their files, if the test {@linkplain #isOwn owns} them. A second call does nothing.
+     * Kills all nodes and deletes their files, if the test {@linkplain #isOwn owns} the nodes. A second call does nothing.
      */
     @Override
     void close();

@@ -98,8 +98,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets whether nodes have both roles, have one role, or are ZooKeeper brokers. Default: both roles, or ZooKeeper if
-     * a node runs a release before 3.3.
+     * Sets whether nodes have both roles, have one role, or are ZooKeeper brokers. By default, each node is both a broker and a controller.
+     * If any node runs a release before 3.3, the default is ZooKeeper brokers instead.
      *
      * @param newLayout the layout
      * @return this builder
@@ -224,7 +224,7 @@ public final class TestClusterBuilder {
 
     /**
      * Puts a proxy in this JVM in front of every listener, so that links can be cut, delayed and reset. The proxy adds a few microseconds
-     * to each request, and requires Linux or a loopback alias per node. By default, nodes and clients connect directly.
+     * to each request. On systems other than Linux, each node needs a loopback alias. By default, nodes and clients connect directly.
      *
      * @return this builder
      */
@@ -302,14 +302,14 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Reuses an identically configured cluster that an earlier test left running, in this JVM, another module or a previous run. Each test
-     * starts with no topics, groups, transactions, ACLs, quotas, users or dynamic configs. As an exception, brokers before 4.1 keep their
-     * group configs and client metrics configs. The cluster serves one test at a time. A concurrent test, or a test that needs a different
-     * release or different settings, gets a separate cluster.
+     * Reuses an identically configured cluster that an earlier test left running. That test may have run in this JVM, in another module or
+     * in a previous test run. Each test starts with no topics, groups, transactions, ACLs, quotas, users or dynamic configs. As an
+     * exception, brokers before 4.1 keep their group configs and client metrics configs. The cluster serves one test at a time. A
+     * concurrent test, or a test that needs a different release or different settings, gets a separate cluster.
      *
      * <p>{@link TestCluster#close()} undoes any injected faults that are still active, and leaves the nodes running. The nodes exit ten
-     * minutes after the last use, or within seconds if the JVM that is using them is killed. However, {@code close()} stops the cluster if
-     * the test added, stopped, configured or upgraded a node, or called {@link TestCluster#keepFiles()}.
+     * minutes after the last use, or within seconds if the JVM that is using them is killed. The cluster is stopped by {@code close()},
+     * instead of being left running, if the test added, stopped, configured or upgraded a node, or called {@link TestCluster#keepFiles()}.
      *
      * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster. A cluster is eligible if it uses KRaft,
      * runs as child processes, and is built without {@link #links()}, {@link #directory} or {@link #clusterId}.

@@ -49,7 +49,7 @@ public final class Faults implements AutoCloseable {
      * Kills a node (SIGKILL).
      *
      * @param target the node
-     * @return a fault that restarts the node when closed
+     * @return the fault; closing it restarts the node
      */
     public Fault kill(Target target) {
         int nodeId = running(target);
@@ -61,7 +61,7 @@ public final class Faults implements AutoCloseable {
      * Kills all running nodes of a rack simultaneously (SIGKILL).
      *
      * @param rack a value of {@code broker.rack}
-     * @return a fault that restarts these nodes in parallel when closed. {@link Fault#nodeId()} returns the first killed node
+     * @return the fault; closing it restarts these nodes in parallel. {@link Fault#nodeId()} returns the first killed node
      */
     public Fault killRack(String rack) {
         return killTogether(
@@ -71,7 +71,7 @@ public final class Faults implements AutoCloseable {
     /**
      * Kills all running nodes simultaneously (SIGKILL), as in a power failure.
      *
-     * @return a fault that restarts these nodes in parallel when closed. {@link Fault#nodeId()} returns the first killed node
+     * @return the fault; closing it restarts these nodes in parallel. {@link Fault#nodeId()} returns the first killed node
      */
     public Fault killAll() {
         return killTogether("all nodes", node -> true);
@@ -94,7 +94,7 @@ public final class Faults implements AutoCloseable {
      * Stops a node as an operator would (SIGTERM, controlled shutdown).
      *
      * @param target the node
-     * @return a fault that restarts the node when closed
+     * @return the fault; closing it restarts the node
      */
     public Fault stop(Target target) {
         int nodeId = running(target);
@@ -107,7 +107,7 @@ public final class Faults implements AutoCloseable {
      * If this JVM is killed in the meantime, a frozen process is killed too.
      *
      * @param target the node
-     * @return a fault that resumes the node when closed
+     * @return the fault; closing it resumes the node
      * @throws UnsupportedOperationException if this system cannot freeze a process: on Windows, or without {@code sh}
      */
     public Fault pause(Target target) {
@@ -134,7 +134,7 @@ public final class Faults implements AutoCloseable {
      *
      * @param target the node
      * @param alive how long the node runs before each kill
-     * @return a fault that ends the loop and leaves the node running when closed
+     * @return the fault; closing it ends the loop and leaves the node running
      */
     public CrashLoop crashLoop(Target target, Duration alive) {
         int nodeId = running(target);
@@ -159,7 +159,7 @@ public final class Faults implements AutoCloseable {
      * {@code prlimit}, so it works only on Linux. It does not need root.
      *
      * @param target the node
-     * @return a fault that lifts the limit and restarts the node when closed, because an offline log dir needs a restart
+     * @return the fault; closing it lifts the file size limit. Closing also restarts the node, because an offline log dir needs a restart
      */
     public Fault fillDisk(Target target) {
         int nodeId = running(target);
@@ -171,7 +171,7 @@ public final class Faults implements AutoCloseable {
      * creates a file there. The broker exits if it has no other log dir. Otherwise it continues with the remaining log dirs.
      *
      * @param target the node
-     * @return a fault that restores the log dir and restarts the node when closed, because an offline log dir needs a restart
+     * @return the fault; closing it restores the log dir. Closing also restarts the node, because an offline log dir needs a restart
      */
     public Fault failLogDir(Target target) {
         int nodeId = running(target);
@@ -186,8 +186,8 @@ public final class Faults implements AutoCloseable {
      *
      * @param target the node
      * @param offset the amount to shift by; negative for the past
-     * @return a fault that resets the clock when closed. If that would move the clock backwards, the node is killed and restarted instead,
-     *     because Kafka may otherwise be unable to connect until the clock has caught up
+     * @return the fault; closing it resets the clock. If the reset would move the clock backwards, the node is killed and restarted
+     *     instead, because Kafka may otherwise be unable to connect until the clock has caught up
      */
     public Fault shiftClock(Target target, Duration offset) {
         int nodeId = running(target);
@@ -203,7 +203,7 @@ public final class Faults implements AutoCloseable {
      * 2.4 or later.
      *
      * @param target the node
-     * @return a fault that restores the replica order and the preferred leaders when closed
+     * @return the fault; closing it restores the replica order and the preferred leaders
      * @throws FaultException if no other replica could lead
      */
     public Fault moveLeaders(Target target) {
@@ -216,7 +216,7 @@ public final class Faults implements AutoCloseable {
      * {@link TestCluster#connect}. The quotas take a moment to reach each broker. Requires Kafka 2.6 or later.
      *
      * @param bytesPerSecond the quota; must be at least 1
-     * @return a fault, not specific to a node, that restores the previous quotas when closed
+     * @return the fault, which is not specific to a node; closing it restores the previous quotas
      */
     public Fault throttleClients(long bytesPerSecond) {
         return added(ThrottledClients.to(bytesPerSecond, cluster.admin(), open::remove));

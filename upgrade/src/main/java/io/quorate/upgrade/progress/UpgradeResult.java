@@ -47,14 +47,14 @@ public record UpgradeResult(
          * back.
          */
         BLOCKED,
-        /** The run was aborted. It first completed the restarts in progress. Starting the same plan again resumes it. */
+        /** The run was aborted, and stopped after completing the restarts in progress. To resume the run, start the same plan again. */
         ABORTED,
         /**
          * This process stopped executing the run without waiting for the restarts in progress. Nodes may be down, so start the same plan
          * again as soon as possible.
          */
         DETACHED,
-        /** Another process has taken over as the coordinator of the run. */
+        /** Another process has taken over the execution of the run. */
         FENCED
     }
 

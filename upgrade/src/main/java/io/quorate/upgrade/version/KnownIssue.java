@@ -28,7 +28,7 @@ public record KnownIssue(
         Optional<KafkaVersion> upgradeFromBefore)
         implements Finding {
     /**
-     * Creates an issue that applies regardless of the source release.
+     * Creates an issue that applies regardless of the release that an upgrade starts from.
      *
      * @param from the first affected release
      * @param to the last affected release

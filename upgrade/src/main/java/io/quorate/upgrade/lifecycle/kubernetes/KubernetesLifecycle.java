@@ -43,8 +43,9 @@ import org.jspecify.annotations.Nullable;
  * restart any pod. It then deletes one pod, and Kubernetes recreates that pod from the new template.
  *
  * <p>If {@code KubernetesManifests} generated the manifests, settings are written to the ConfigMap. Otherwise they are written as the
- * environment variables that the Apache Kafka image reads. This lifecycle refuses a config change that would have no effect or that
- * involves a secret. It also refuses to change a cluster that a Kubernetes operator manages.
+ * environment variables that the Apache Kafka image reads. This lifecycle refuses a config change that would have no effect. It refuses to
+ * change a config whose old or new value is sensitive, such as a password, and to overwrite a value that comes from a Kubernetes Secret. It
+ * also refuses to change a cluster that a Kubernetes operator manages.
  *
  * <p>All pods of a StatefulSet share the template, so a pod that Kubernetes evicts during an upgrade also comes back with the new release.
  * Pods are never deleted by force. In a controlled stop, the time allowed for shutdown is the pod's termination grace period or
@@ -142,8 +143,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Reports the changes that {@link #applyConfig} would refuse. Also reports pods that share their environment variables but are given
-     * different changes.
+     * Reports the changes that {@link #applyConfig} would refuse. Also reports a conflict if you request different changes for pods that
+     * share their environment variables, because each change would apply to all of those pods.
      */
     @Override
     public List<String> changeObstacles(Map<Integer, ConfigChange> changes) {

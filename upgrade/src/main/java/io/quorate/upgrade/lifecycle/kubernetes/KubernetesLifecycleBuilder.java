@@ -39,7 +39,7 @@ public final class KubernetesLifecycleBuilder {
      * Adds a StatefulSet, which must use {@code updateStrategy: OnDelete}. If no StatefulSet is added, {@link #build()} fails.
      *
      * @param name its name
-     * @param firstNodeId the {@code node.id} of the first pod. The following pods have consecutive ids. The first pod has the ordinal
+     * @param firstNodeId the {@code node.id} of the first pod. Each later pod has the next higher id. The first pod has the ordinal
      *     {@code spec.ordinals.start}, which is 0 by default
      * @return this builder
      * @throws IllegalArgumentException if another StatefulSet starts at that id
@@ -89,8 +89,8 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Sets the mapping from release to image. By default, the release in the current image's tag is replaced, and the registry, name and
-     * variant are kept.
+     * Sets the mapping from release to image. By default, only the release in the current image's tag is replaced. The registry, the image
+     * name and any tag suffix, such as {@code -jammy}, are kept.
      *
      * @param newImage a function that returns the image for a release. A rollback restores the previous image without calling the function
      * @return this builder

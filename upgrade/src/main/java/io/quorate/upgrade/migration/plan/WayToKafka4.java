@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * The plan that takes a ZooKeeper cluster to Kafka 4. It has three parts: an upgrade to the bridge release 3.9.2, the migration to KRaft,
- * and an upgrade to the target. You can stop after any part. Each part is planned from the state that the cluster has after the previous
- * part. The plan is immutable, and making it does not change the cluster.
+ * and an upgrade to the target. You can stop after any part. When a part is complete, call {@link #of} again to plan the next part from the
+ * cluster's new state. The plan is immutable, and making it does not change the cluster.
  *
  * @param target the release to upgrade to
  * @param part which part is next
