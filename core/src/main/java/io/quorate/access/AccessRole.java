@@ -21,8 +21,9 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * A typical use of Kafka, and the ACLs that it requires. Implied operations are not granted separately: {@code READ}, {@code WRITE},
- * {@code ALTER} and {@code DELETE} imply {@code DESCRIBE}, and {@code ALTER_CONFIGS} implies {@code DESCRIBE_CONFIGS}.
+ * A typical use of Kafka, and the ACLs that it requires. A role is granted for a resource name, which you pass to {@link #acls}. Implied
+ * operations are not granted separately: {@code READ}, {@code WRITE}, {@code ALTER} and {@code DELETE} imply {@code DESCRIBE}, and
+ * {@code ALTER_CONFIGS} implies {@code DESCRIBE_CONFIGS}.
  *
  * <p>The operations are those that brokers require since Kafka 2.8. Older brokers also require {@code IDEMPOTENT_WRITE} on the cluster for
  * producers. Grant that operation separately.
@@ -73,9 +74,9 @@ public enum AccessRole {
         }
     },
     /**
-     * Runs Kafka Streams with this {@code application.id}, with either group protocol. The role covers the application's group, its
-     * internal topics and its transactions. The application also needs {@link #READ_TOPICS} on its input topics and {@link #WRITE_TOPICS}
-     * on its output topics.
+     * Runs a Kafka Streams application with either group protocol. The resource name is the {@code application.id}. The role covers the
+     * application's group, its internal topics and its transactions. The application also needs {@link #READ_TOPICS} on its input topics
+     * and {@link #WRITE_TOPICS} on its output topics.
      */
     STREAMS("streams") {
         @Override
@@ -86,8 +87,9 @@ public enum AccessRole {
         }
     },
     /**
-     * Runs Kafka Connect workers with this {@code group.id}. The role covers the worker group, sink connector groups and source connector
-     * transactions. The workers also need {@link #READ_TOPICS} and {@link #WRITE_TOPICS} on the config, offset and status topics.
+     * Runs Kafka Connect workers. The resource name is their {@code group.id}. The role covers the worker group, sink connector groups and
+     * source connector transactions. The workers also need {@link #READ_TOPICS} and {@link #WRITE_TOPICS} on the config, offset and status
+     * topics.
      */
     CONNECT("connect") {
         @Override
@@ -128,8 +130,8 @@ public enum AccessRole {
         }
     },
     /**
-     * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no narrower ACLs, so this role also
-     * allows changing ACLs and any topic config. Accepts only the name {@code *}.
+     * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no ACLs that allow only these
+     * operations, so this role also allows changing ACLs and any topic config. Accepts only the name {@code *}.
      */
     REASSIGN("reassign") {
         @Override

@@ -26,9 +26,9 @@ import java.util.stream.Stream;
  * ClusterBackup saved = ClusterBackup.readFrom(Path.of("cluster.json"));
  * }</pre>
  *
- * <p>Each section records whether it is complete, partial, unavailable or denied, and why. An unreadable section is never saved as empty.
- * {@link #NOT_CONTAINED} lists what is omitted on purpose, including records and the metadata log. Recovering a lost quorum requires the
- * disks of its controllers.
+ * <p>Each section records whether it is complete, partial, unavailable or denied. An incomplete section also records the reason. An
+ * unreadable section is never saved as empty. {@link #NOT_CONTAINED} lists what is omitted on purpose, including records and the metadata
+ * log. Recovering a lost quorum requires the disks of its controllers.
  *
  * <p>A partition that is being reassigned is saved with the target replicas of the reassignment. If reassignments could not be listed, a
  * topic with out-of-sync replicas makes the backup incomplete. Such a topic may be in a reassignment, so its replica lists may contain both
@@ -53,8 +53,8 @@ public record ClusterBackup(
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
     /**
-     * The kinds of data that a backup omits. Each backup file repeats this list. The list names share groups and Streams groups, but some
-     * backups do contain such groups. The file of such a backup does not list them as omitted.
+     * The kinds of data that a backup omits. Each backup file repeats this list. Although share groups and Streams groups are on the list,
+     * a backup can contain them. If it does, these two group types are left out of the list in its file.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",
@@ -155,7 +155,7 @@ public record ClusterBackup(
     }
 
     /**
-     * Reads a backup of any size, as a stream. {@code docs/limits.md} says how much heap the result takes.
+     * Reads a backup. The file is streamed, so it can have any size. See {@code docs/limits.md} for the heap usage of the result.
      *
      * @param file a file that {@link #writeTo} has written
      * @return the backup

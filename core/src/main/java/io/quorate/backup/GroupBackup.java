@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param offsets the committed offsets, by topic and partition
  */
 public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicPartition, OffsetBackup>> offsets) {
-    /** Copies the offsets, sorted. */
+    /** Copies the offsets and sorts them by topic and partition. */
     public GroupBackup {
         offsets = Sections.map(offsets, all -> Sections.sorted(all, ByPartition.ORDER));
     }
@@ -67,7 +67,10 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
         return GroupState.parse(phase.toString());
     }
 
-    /** {@return only the committed offsets, by partition} They can be used with {@link io.quorate.group.ResetTarget#fromBackup}. */
+    /**
+     * {@return the committed offsets by partition, without the saved timestamps and log ranges} The offsets can be used with
+     * {@link io.quorate.group.ResetTarget#fromBackup}.
+     */
     public Observed<Map<TopicPartition, CommittedOffset>> commits() {
         return Sections.map(offsets, all -> Sections.values(all, ByPartition.ORDER, OffsetBackup::commit));
     }

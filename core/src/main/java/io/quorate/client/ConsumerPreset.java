@@ -17,7 +17,7 @@ public final class ConsumerPreset {
     private ConsumerPreset() {}
 
     /**
-     * Returns settings that skip no record, provided that the application commits after processing.
+     * Returns settings with which a consumer never skips a record, provided that the application commits after processing.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name that identifies the client in quotas, logs and metrics
@@ -32,7 +32,7 @@ public final class ConsumerPreset {
     }
 
     /**
-     * Returns settings that read only committed transactions. Commit offsets with {@code sendOffsetsToTransaction}.
+     * Returns settings for a {@code read_committed} consumer. Commit offsets with {@code sendOffsetsToTransaction}.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param clientId the name that identifies the client in quotas, logs and metrics

@@ -110,15 +110,15 @@ public final class Elections {
     }
 
     /**
-     * Plans to give offline partitions a leader although no in-sync replica is online. Changes nothing.
+     * Plans an unclean election for the given partitions if they are offline and have no in-sync replica online. Changes nothing.
      *
      * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. It
      * first compares the state of idempotent producers on each replica, which needs Kafka 2.8 or later and {@code READ} on the topic. That
      * state expires after a day by default. If that state gives no evidence, the plan compares log sizes, which needs
-     * {@code DESCRIBE_CONFIGS}. The plan uses log sizes only if the topic's configs rule out retention, compaction and tiering, and the
-     * topic is not a Kafka Streams repartition topic. The plan cannot detect whether earlier configs or {@code deleteRecords} have
-     * shortened a log. If the principal lacks both {@code READ} and {@code DESCRIBE_CONFIGS}, the plan states that it has no evidence of
-     * which replica has newer records.
+     * {@code DESCRIBE_CONFIGS}. The plan uses log sizes only if the topic's configs disable compaction, tiered storage and retention-based
+     * deletion, and if the topic is not a Kafka Streams repartition topic. The plan cannot detect whether earlier configs or
+     * {@code deleteRecords} have shortened a log. If the principal lacks both {@code READ} and {@code DESCRIBE_CONFIGS}, the plan states
+     * that it has no evidence of which replica has newer records.
      *
      * @param partitions the partitions. A partition that has a leader is skipped. An empty set results in an empty plan
      * @return the plan
@@ -131,8 +131,8 @@ public final class Elections {
      * Plans an unclean election of replicas that you choose, for example after {@code kafka-dump-log.sh} has shown where each log ends.
      * Changes nothing.
      *
-     * <p>If all replicas of a partition are on offline brokers, you can name any online broker. That broker replaces the first replica, and
-     * the partition restarts empty at offset 0.
+     * <p>If all replicas of a partition are on offline brokers, you can name any online broker. That broker replaces the first broker in
+     * the replica list, and the partition restarts empty at offset 0.
      *
      * @param leaders for each partition, the id of the broker that is to lead it
      * @return the plan
@@ -156,8 +156,8 @@ public final class Elections {
      * reassignment continues after the election.
      *
      * <p>A plan skips a partition that has no online replica. It also skips a partition if an online replica can become the leader without
-     * an unclean election. A planned election is treated as successful if the chosen replica is already the leader, or if a broker in
-     * {@link ElectionPlan.Choice#startFirst()} has become the leader since planning.
+     * an unclean election. A planned election is treated as successful if the chosen replica is already the leader, or if one of the
+     * brokers that the plan advises you to {@linkplain ElectionPlan.Choice#startFirst() start first} has become the leader since planning.
      *
      * <p>Kafka elects the first online replica, so this method moves the chosen replica to the front of the replica list if needed. Kafka
      * rejects a replica list that contains an unregistered broker. If this method must reorder such a list, it removes that broker, and you

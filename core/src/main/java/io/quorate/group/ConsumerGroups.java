@@ -40,13 +40,13 @@ import org.apache.kafka.clients.admin.Admin;
  *   <li>A failed request is reported as a {@link io.quorate.cluster.Gap}, never as an empty group or a lag of 0. If a group reads a topic
  *       but has no committed offset for one of its partitions, the lag of that partition is {@link PartitionLag.NoCommit}, because the
  *       group's starting offset is unknown.
- *   <li>Kafka omits the groups that the principal may not describe. It also omits committed offsets in topics that the principal may not
- *       describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap. However, this class cannot detect the omission
- *       if one ACL allows all names and a DENY ACL hides individual groups or topics.
+ *   <li>Kafka omits the groups that the principal is not authorized to describe. It also omits committed offsets in topics that the
+ *       principal is not authorized to describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap. However, this
+ *       class cannot detect the omission if one ACL allows all names and a DENY ACL hides individual groups or topics.
  * </ol>
  *
- * <p>This class needs Kafka 2.4 or later. With ZooKeeper before Kafka 3.8, or KRaft before 3.3, offsets are fetched one group at a time,
- * and each group takes two round trips.
+ * <p>This class needs Kafka 2.4 or later. On ZooKeeper-based clusters before Kafka 3.8, and on KRaft clusters before 3.3, offsets are
+ * fetched one group at a time, and each group takes two round trips.
  *
  * <p>Thread-safe. The caller owns the {@code Admin} client and closes it.
  */
@@ -102,7 +102,7 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads the groups once. Blocks for a few call timeouts at most.
+     * Reads the groups once. This method blocks for at most a few times the {@linkplain Builder#callTimeout call timeout}.
      *
      * @return the groups by id, in alphabetical order. If a coordinator did not respond, the result is partial and groups may be missing
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -123,8 +123,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Reads one group of any type, regardless of {@link Builder#groups}. The cluster's groups are listed only if the lookup by id does not
-     * find the group.
+     * Reads one group of any type, regardless of {@link Builder#groups}. This method looks up the group by its id. It requests the list of
+     * all groups only if that lookup finds nothing.
      *
      * @param groupId the group id
      * @return the group. If the group does not exist, the result is unavailable and has a {@code VANISHED} gap
@@ -240,9 +240,9 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets which groups read with {@code isolation.level=read_committed}. Brokers do not know a group's isolation level. The lag of
-         * these groups is measured to the last stable offset, where the oldest open transaction begins. By default, no group is assumed to
-         * use this isolation level.
+         * Specifies the groups whose consumers use {@code isolation.level=read_committed}. Brokers do not know a group's isolation level.
+         * The lag of these groups is measured to the last stable offset, where the oldest open transaction begins. By default, no group is
+         * assumed to use this isolation level.
          *
          * @param which tests a group id
          * @return this builder

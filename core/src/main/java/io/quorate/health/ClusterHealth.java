@@ -48,7 +48,7 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the health of a cluster that is unreachable and has not been read before.
+     * Returns the health of an unreachable cluster for which there is no earlier health result.
      *
      * @param gap why the cluster is unreachable
      * @param at when that was observed
@@ -106,7 +106,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns whether the observed state may be out of date. Without a quorum, brokers keep reporting their last metadata.
+     * Returns whether the observed state may be out of date. If the controller quorum is lost, brokers keep reporting the last metadata
+     * that they received.
      *
      * @return {@code true} if the quorum could not be read or has no leader, or if no broker responded
      */
@@ -122,7 +123,7 @@ public final class ClusterHealth {
     /**
      * Returns the findings grouped by root cause: the consequences of a failed broker are listed under that broker's finding.
      *
-     * @return each finding once, as a cause or as an effect; the worst first
+     * @return the causes, with the most severe first. Each finding appears once, either as a cause or as an effect
      */
     public List<HealthCause> causes() {
         return HealthCause.of(findings);

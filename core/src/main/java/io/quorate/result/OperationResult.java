@@ -9,8 +9,8 @@ import io.quorate.internal.text.Reasons;
 import java.util.List;
 
 /**
- * The result of an operation on a cluster. A refusal or a failure is a result, not an exception, so check it: call
- * {@link #requireSuccess()}, or branch on {@link #isSuccess()}.
+ * The result of an operation on a cluster. An operation that is refused or fails returns a result instead of throwing an exception. Always
+ * check the result: call {@link #requireSuccess()}, or branch on {@link #isSuccess()}.
  */
 public interface OperationResult {
     /** {@return whether the operation reached its goal; {@code false} if it was refused, failed, or is only partly done} */
@@ -28,9 +28,9 @@ public interface OperationResult {
     }
 
     /**
-     * Throws unless the operation {@linkplain #isSuccess() succeeded}. The results of reassignments and durability changes (in
-     * {@code quorate-reassignment}) do not throw for some unsuccessful outcomes, such as a run that the caller cancelled.
-     * {@link #requireSuccess()} throws for every unsuccessful outcome.
+     * Throws an exception if the operation did not {@linkplain #isSuccess() succeed}. However, for reassignments and durability changes (in
+     * {@code quorate-reassignment}), this method returns normally after some unsuccessful outcomes, such as a run that the caller
+     * cancelled. {@link #requireSuccess()} throws for every unsuccessful outcome.
      *
      * @return this result
      * @throws OperationFailedException with {@link #describe()} as its message

@@ -46,9 +46,10 @@ public interface Plan {
     }
 
     /**
-     * Checks that this plan matches an approved plan. Both must make the same changes from the same starting values, and this plan must
-     * have no new risk. However, if the approved plan omitted a change only because its risk was not accepted or because consumers were
-     * running, this plan may include that change. The check still passes, although the fingerprints then differ.
+     * Checks that this plan matches an approved plan. The two plans must make the same changes from the same starting values, and this plan
+     * must have no new risk. However, this plan may also include a change that was pending in the approved plan. A change is pending if it
+     * was left out only because its risk had not been accepted, or because the affected group still had running consumers. In that case the
+     * check passes, although the fingerprints differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
      * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than

@@ -46,12 +46,14 @@ import org.apache.kafka.clients.admin.Admin;
  * <p>A restore creates missing resources and sets missing values. It deletes nothing, and is idempotent. A group that has advanced since
  * the backup keeps its offsets. A backup contains neither records nor the passwords of SCRAM users, so these are not restored.
  *
- * <p>If the target cluster already has topics, a change needs {@link RestoreOptions.Builder#consent} if it is risky, or if it lowers a
- * limit such as a quota or a numeric broker config. Before the first write, the brokers check each creation, config and quota with
- * {@code validateOnly}. If they refuse any change, nothing is written.
+ * <p>If the target cluster already has topics, some changes are applied only if you accept them with
+ * {@link RestoreOptions.Builder#consent}. These are changes that carry a {@linkplain io.quorate.topic.Risk risk}, such as data loss or
+ * rejected writes, and changes that lower a limit, such as a quota or a numeric broker config. Before the first write, the brokers check
+ * each creation, config and quota with {@code validateOnly}. If they refuse any change, nothing is written.
  *
- * <p>Altering configs requires Kafka 2.3 or later (KIP-339), and setting quotas requires 2.6 or later (KIP-546). Restoring exact offsets
- * requires 2.8 or later, because it relies on topic ids (KIP-516). This class is thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Altering configs requires Kafka 2.3 or later (KIP-339), and setting quotas requires 2.6 or later (KIP-546). Restoring committed
+ * offsets exactly as they were saved requires 2.8 or later, because it relies on topic ids (KIP-516). This class is thread-safe. The caller
+ * owns {@code Admin} and closes it.
  *
  * <p>A topic is not created if the source cluster did not report its replica lists or configs. If some topics are hidden from the
  * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused.
@@ -257,8 +259,8 @@ public final class ClusterRestore {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and by default
-         * it then refuses broker configs that affect all topics. This setting has no effect if topics are known to be hidden.
+         * Assumes that the principal is authorized to describe every topic. On some clusters, Quorate cannot verify this permission, and by
+         * default it then refuses broker configs that affect all topics. This setting has no effect if topics are known to be hidden.
          *
          * @return this builder
          */

@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param since the start time of the transaction. If the coordinator does not know the transaction, this is the time of the transaction's
  *     last write to the partition
  * @param waitingGroups the groups whose committed offset is at or before {@code firstOffset}. The transaction blocks only groups that use
- *     {@code read_committed}. The other groups are listed too, because brokers do not know a group's isolation level
+ *     {@code read_committed}. However, a group is listed regardless of its isolation level, because brokers do not know that level
  */
 public record OpenTransaction(
         TopicPartition partition,
@@ -42,13 +42,13 @@ public record OpenTransaction(
     /** The state of a transaction according to its coordinator. */
     public enum Standing {
         /**
-         * The coordinator also considers the transaction open. The producer can end it, or the coordinator aborts it after
-         * {@code transaction.timeout.ms}.
+         * The coordinator also considers the transaction open. If the producer does not end the transaction, the coordinator aborts it
+         * after {@code transaction.timeout.ms}.
          */
         ONGOING,
         /** The transaction is open in the partition but not on the coordinator, so it will never complete. */
         HANGING,
-        /** The state is unknown, because a coordinator did not respond or the principal may not describe every transactional id. */
+        /** The state is unknown, because a coordinator did not respond or ACLs may hide some transactional ids from the principal. */
         UNKNOWN
     }
 

@@ -45,8 +45,8 @@ import org.apache.kafka.common.Uuid;
  *
  * <p>Returned topics include the target replicas of their ongoing reassignments if the principal has DESCRIBE on the cluster.
  *
- * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions. A change to their
- * {@code cleanup.policy} or retention is refused if Kafka would lose the state that it stores in them.
+ * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions. A change to the
+ * {@code cleanup.policy} or retention of an internal topic is refused if it would delete the state that Kafka stores there.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -149,8 +149,9 @@ public final class TopicOperations {
      * Creates a topic exactly as given, and waits up to the call timeout until each partition has a leader. Needs CREATE and DESCRIBE on
      * the topic.
      *
-     * <p>If the request times out, a topic of that name counts as created only if it has the given partition count and replication factor
-     * (or replica assignment), and the given configs. Comparing configs needs DESCRIBE_CONFIGS on the topic.
+     * <p>If the request times out, this method succeeds only if the topic exists and matches the request. The topic must have the requested
+     * configs. It must also have the requested partition count and replication factor, or the requested replica assignment. Comparing
+     * configs needs DESCRIBE_CONFIGS on the topic.
      *
      * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
      * @return the topic, read back from the cluster
@@ -192,8 +193,8 @@ public final class TopicOperations {
     }
 
     /**
-     * Finds the groups of any type that have a committed offset in a topic, or a member that is assigned to it. A consumer that
-     * neither joins a group nor commits cannot be seen. Needs DESCRIBE on the topic and the groups. Changes nothing.
+     * Finds the groups of any type that have a committed offset in a topic, or that have a member assigned to one of its partitions. A
+     * consumer that neither joins a group nor commits cannot be seen. Needs DESCRIBE on the topic and the groups. Changes nothing.
      *
      * @param topic the topic name
      * @return the groups by id, each with all of its topics. The result is partial if ACLs may hide some groups or some of a group's
@@ -214,13 +215,13 @@ public final class TopicOperations {
 
     /**
      * Plans to raise the partition count of an existing topic. The same checks run, and the same ACLs are needed, as for a topic that a
-     * policy declares. Changes nothing. To apply the plan, pass it to {@link TopicReconciler#applyPlan}. Applying it fails if you did not
-     * accept a required risk here, or if the topic already has more than {@code total} partitions.
+     * policy declares. Changes nothing. To apply the plan, pass it to {@link TopicReconciler#applyPlan}. Applying the plan fails if the
+     * change has a risk that is not in {@code accepted}, or if the topic already has more than {@code total} partitions.
      *
      * @param topic the topic name
      * @param total the partition count afterwards; the plan is empty if the topic has that many
      * @param accepted the risks that you accept. Pass {@link Risk#ORDERING}, because keys will map to other partitions. For a compacted
-     *     topic, pass {@link Risk#DATA_LOSS}
+     *     topic, also pass {@link Risk#DATA_LOSS}
      * @return a plan with the step, or with the reason why the step is left out; the plan never creates a topic
      * @throws TopicOperationException if the topic does not exist or could not be read
      * @throws IllegalArgumentException if the name or the count is invalid
@@ -328,8 +329,8 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param time the time
      * @return the offsets by partition, or the log end offset if all records are older. Kafka's lookup skips records without a timestamp.
-     *     If this method detects such records, it returns an earlier offset that includes them. It can miss them, because it uses only the
-     *     brokers' offset and producer metadata and does not fetch records
+     *     If this method detects such records, it returns an earlier offset that includes them. This method can fail to detect such
+     *     records, because it uses only the brokers' offset and producer metadata and does not fetch records
      * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {

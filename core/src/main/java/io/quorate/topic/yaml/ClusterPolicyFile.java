@@ -26,8 +26,8 @@ import java.util.List;
  * users: [shop]                            # SCRAM users; passwords are not stored here
  * }</pre>
  *
- * <p>Several files can form one policy, for example with one file for each team. Only one file may own a resource name, and only that file
- * may configure the resource.
+ * <p>Several files can form one policy, for example with one file for each team. Each resource name can be owned by at most one file. Only
+ * that file may configure the resource.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *
@@ -41,10 +41,10 @@ import java.util.List;
  *   <li>a principal type that is misspelled or repeated ({@code User:User:shop}), or a certificate subject with spaces after its commas
  *   <li>a comma-separated string ({@code a, b}) or a boolean ({@code write: false}) where a list of names is expected
  *   <li>a wildcard anywhere but at the end of a resource name
- *   <li>a glob as the value of {@code matching}, which expects a regular expression
- *   <li>a wildcard or {@code default} as the name of a quota entity (write {@code <default>} instead)
+ *   <li>a glob pattern as the value of the key {@code matching}, which expects a regular expression
+ *   <li>a quota entity whose name is a wildcard or the word {@code default} (write {@code <default>} instead)
  *   <li>{@code <default>} in the {@code access} section (write {@code "*"} instead)
- *   <li>an unrendered template or an invisible character in a name
+ *   <li>a name that contains an unresolved template placeholder or an invisible character
  *   <li>a DENY of an operation that brokers never check on that resource
  * </ul>
  *

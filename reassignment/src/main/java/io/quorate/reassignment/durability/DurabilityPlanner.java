@@ -30,24 +30,24 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Plans how to make a cluster as durable as a {@link DurabilityPolicy} demands. The steps have this order:
+ * Plans how to make a cluster as durable as a {@link DurabilityPolicy} demands. A run of the plan takes these steps, in order:
  *
  * <ol>
  *   <li>The run waits until the brokers that receive replicas are online.
- *   <li>Controllers join the quorum, one after the other, until it has as many voters as the policy requires. A controller with a new disk
- *       replaces its old voter entry, and {@linkplain DurabilityPolicy.Builder#retire retired nodes} are unregistered.
+ *   <li>Controllers join the quorum, one after the other, until it has as many voters as the policy requires. If a controller has a new
+ *       disk, its old entry in the voter set is replaced. {@linkplain DurabilityPolicy.Builder#retire Retired nodes} are unregistered.
  *   <li>The partitions of all topics, including internal topics, get the replicas they lack. Existing replicas are kept.
  *   <li>The run waits until every replica is in the ISR.
  *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default. Raising it earlier would stop every
  *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the cluster's default is left unchanged if
- *       the new {@code min.insync.replicas} would exceed the replication factor of new topics. Such topics would reject {@code acks=all}
- *       writes.
+ *       the new {@code min.insync.replicas} would exceed the replication factor of new topics. Raising it would make those topics reject
+ *       {@code acks=all} writes.
  *   <li>If the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, any {@code min.insync.replicas} above the policy's value is
  *       lowered. Only then are replicas removed, because the reverse order would block producers.
  *   <li>Preferred leaders are spread over the brokers and then elected.
  * </ol>
  *
- * <p>If the policy is not exact, nothing is removed. {@link ReassignmentPlanner} chooses the replicas to add or remove, and the leaders.
+ * <p>If the policy is not exact, nothing is removed. {@link ReassignmentPlanner} chooses the leaders, and which replicas to add or remove.
  *
  * <p>Completed steps are not planned again, so a plan that is made after a complete run is empty, and a plan that is made after a crash has
  * only the remaining steps. An ongoing reassignment whose target meets the policy becomes part of the plan, even if its receiving broker is
@@ -73,8 +73,8 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Returns a planner with the policy and the placements of a stored plan. The planner plans the remaining steps of the stored plan, and
-     * any further steps that the policy now requires. To compare the two plans, use {@link DurabilityPlan#requireSameAs}.
+     * Returns a planner that uses the policy and the replica assignments of a stored plan. The planner plans the remaining steps of the
+     * stored plan, and any further steps that the policy now requires. To compare the two plans, use {@link DurabilityPlan#requireSameAs}.
      *
      * @param json the result of {@link DurabilityPlan#toJson()}
      * @return the planner

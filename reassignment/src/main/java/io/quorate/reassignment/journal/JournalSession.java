@@ -4,7 +4,10 @@ package io.quorate.reassignment.journal;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A session on the journal for one plan. Only the journal's owner can write to it. Use a session from one thread at a time. */
+/**
+ * Reads and writes the journal records of one plan. {@linkplain ReassignmentJournal#open Opening} a session makes the caller the owner of
+ * the journal, and only the current owner can write records. Use a session from one thread at a time.
+ */
 public interface JournalSession extends AutoCloseable {
     /** {@return the cluster id} */
     String clusterId();
@@ -41,9 +44,9 @@ public interface JournalSession extends AutoCloseable {
     }
 
     /**
-     * Deletes the plan's records. The caller must have checked that {@link JournalState#isSettled()} is true. A crash during deletion
-     * leaves records for which {@code isSettled()} is still true. Nothing can be appended after this call. The default implementation does
-     * nothing, which suits a journal that keeps everything.
+     * Deletes the plan's records. The caller must have checked that {@link JournalState#isSettled()} is true. If the process crashes during
+     * the deletion, {@code isSettled()} is still true for the remaining records. Nothing can be appended after this call. The default
+     * implementation does nothing, which suits a journal that keeps everything.
      *
      * @throws JournalException if the records could not be deleted; the remaining records block no other run
      */

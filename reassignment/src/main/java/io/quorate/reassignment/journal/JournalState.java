@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate: the state of a run, according to its journal. The moves themselves are not kept,
- * because there may be a million: read them with {@link JournalSession#replay}.
+ * Internal class that holds the state of a reassignment run, as recorded in its journal. The class is public only because another Quorate
+ * package uses it. It does not keep the partition moves, because a plan may have a million of them. To read the moves, use
+ * {@link JournalSession#replay}.
  *
  * <p>Not thread-safe. Pass the records of one plan to {@link #accept}, in order.
  */
@@ -28,7 +29,7 @@ public final class JournalState implements Consumer<JournalRecord> {
 
     private record Config(ConfigResource resource, String key) {}
 
-    /** Creates the state of a plan without records. */
+    /** Creates the state of a plan that has no journal records yet. */
     public JournalState() {}
 
     /**
@@ -139,12 +140,12 @@ public final class JournalState implements Consumer<JournalRecord> {
         return outcome;
     }
 
-    /** {@return the original values of the throttle configs that may still need to be restored, in the order of their changes} */
+    /** {@return the original values of the throttle configs that may still need to be restored, in the order they were changed} */
     public List<JournalRecord.ThrottlePreImage> throttlesOwed() {
         return List.copyOf(throttles.values());
     }
 
-    /** {@return the original values of {@code cordoned.log.dirs} that may still need to be restored, in the order of their changes} */
+    /** {@return the original values of {@code cordoned.log.dirs} that may still need to be restored, in the order they were changed} */
     public List<JournalRecord.CordonPreImage> cordonsOwed() {
         return List.copyOf(cordons.values());
     }

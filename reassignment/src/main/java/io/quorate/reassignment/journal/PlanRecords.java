@@ -32,7 +32,7 @@ public final class PlanRecords {
     private PlanRecords() {}
 
     /**
-     * Writes a plan, including the current replica list of each moved partition, in order.
+     * Writes a plan, including the current replicas of each partition to be moved. The order of the replicas is preserved.
      *
      * @param session the journal session to write to
      * @param plan the plan

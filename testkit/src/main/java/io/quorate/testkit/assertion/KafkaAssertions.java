@@ -40,7 +40,7 @@ public final class KafkaAssertions extends Assertions {
     }
 
     /**
-     * Starts assertions about any cluster. Assertions about records need {@link #assertThat(TestCluster)}.
+     * Starts assertions about any cluster. To make assertions about records, use {@link #assertThat(TestCluster)} instead.
      *
      * @param actual a client of the cluster, which is used only for reading and is not closed
      * @return the cluster's assertions
@@ -94,7 +94,7 @@ public final class KafkaAssertions extends Assertions {
      * @param cluster the cluster
      * @param record a record whose key and value have built-in serializers, such as {@code String}, {@code byte[]} or {@code Long}
      * @return the partition and offset of the record
-     * @throws AssertionError if the topic or partition does not exist within 10 seconds, or the record is not acknowledged
+     * @throws AssertionError if the topic or partition still does not exist after 10 seconds, or if the record is not acknowledged
      * @throws IllegalArgumentException if the key or the value has no built-in serializer
      */
     public static RecordMetadata send(TestCluster cluster, ProducerRecord<?, ?> record) {

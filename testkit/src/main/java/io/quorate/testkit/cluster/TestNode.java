@@ -46,7 +46,7 @@ public interface TestNode {
      * @param objectName the name of the MBean, such as {@code
      *     kafka.controller:type=KafkaController,name=ZkMigrationState}
      * @param attribute the attribute, such as {@code Value}
-     * @return the value, or empty if it does not exist or the node does not respond
+     * @return the value, or empty if the attribute does not exist or the node does not respond
      * @throws UnsupportedOperationException if the node is not a child process of this JVM
      */
     default OptionalDouble metric(String objectName, String attribute) {
@@ -68,10 +68,10 @@ public interface TestNode {
                 + ": metrics are available only for child processes of this JVM");
     }
 
-    /** {@return the file with the node's log output from all its starts} */
+    /** {@return the file that contains the node's log messages, including those from before a restart} */
     Path logFile();
 
-    /** {@return the node's log directory, or the first of several} */
+    /** {@return the directory in which the node stores its data, which is the first directory in {@code log.dirs}} */
     Path dataDirectory();
 
     /** {@return the directories in {@code log.dirs}; the first holds the metadata log} */

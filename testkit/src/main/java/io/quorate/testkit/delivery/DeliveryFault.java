@@ -23,15 +23,15 @@ public enum DeliveryFault {
     /**
      * Makes the cluster reject writes with {@code acks=all}. The check kills a broker. For each topic that is receiving writes, it also
      * raises {@code min.insync.replicas} to the replication factor. The check fails if the ISR of an affected partition does not then
-     * shrink below {@code min.insync.replicas}. A partition with only one replica is an exception: it goes offline. The check restores
-     * {@code min.insync.replicas} afterwards.
+     * shrink below {@code min.insync.replicas}. This requirement does not apply to a partition with only one replica, which goes offline
+     * instead. The check restores {@code min.insync.replicas} afterwards.
      */
     BELOW_MIN_ISR,
     /** Restarts all nodes, one at a time. */
     ROLLING_RESTART,
     /**
-     * Stops the application right after an offset commit, and starts it again once a backlog has built up. The check then restarts the
-     * application twice more while it catches up. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}. With
+     * Stops the application right after an offset commit, and starts it again once a backlog has built up. While the application is
+     * catching up, the check restarts it twice more. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}. With
      * {@code application}, the check stops the process with SIGKILL.
      */
     RESTART_APPLICATION,
@@ -39,18 +39,18 @@ public enum DeliveryFault {
      * Stops the application, reverts the last offset commits of all its groups, and starts it again. This simulates a crash between
      * processing and commit. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}.
      *
-     * <p>The following two restrictions apply by default. Selecting this fault with {@link DeliveryCheck#faults} lifts both. First, the
-     * fault is skipped on a cluster that the test did not start, because it could rewind the groups of other applications.
+     * <p>The following two restrictions apply by default. Neither applies if you select this fault with {@link DeliveryCheck#faults}.
+     * First, the fault is skipped on a cluster that the test did not start, because it could rewind the groups of other applications.
      *
      * <p>Second, the check skips any group that commits its offsets in a transaction that also writes records. If you use
-     * {@code restartWith}, the records may be in any topic. If you use {@code application}, the group is skipped only if the transaction
-     * writes to the output topic, to a changelog topic, or to a topic that another group reads.
+     * {@code restartWith}, the group is skipped regardless of which topics the transaction writes to. If you use {@code application}, the
+     * group is skipped only if the transaction writes to the output topic, to a changelog topic, or to a topic that another group reads.
      */
     LOST_COMMIT,
     /**
-     * Aborts every second item: the check writes the item in a transaction and then aborts the transaction. The aborted items must not
-     * reach the output. Needs {@link DeliveryCheck#inputTopic}. This fault runs only if you select it with {@link DeliveryCheck#faults},
-     * because it matters only for topics with transactional producers.
+     * Writes one out of every two items in a transaction, and then aborts that transaction. The aborted items must not reach the output.
+     * Needs {@link DeliveryCheck#inputTopic}. This fault runs only if you select it with {@link DeliveryCheck#faults}, because it matters
+     * only for topics with transactional producers.
      */
     ABORTED_TRANSACTIONS,
     /**

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  *
  * <p>The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the evidence. The error also names the
  * likely cause if the evidence rules out other causes. If an assertion fails and the check used {@link DeliveryCheck#application}, the
- * application's log and the brokers' files are kept. The error gives the path of the application's log. If the cluster is already closed or
- * the test did not start it, the log is kept in {@code java.io.tmpdir}.
+ * application's log and the brokers' files are kept. The error gives the path of the application's log. If the cluster is already closed,
+ * or was not started by the test, the log is kept in {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -164,9 +164,10 @@ public final class DeliveryReport {
     /**
      * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
-     * <p>If the check used {@link DeliveryCheck#application} and {@link DeliveryFault#KILL_LEADER} on a cluster with several brokers, this
-     * assertion also fails if the application writes to a topic with only one replica. The exception is a topic that was created during the
-     * run on a cluster whose default replication factor is 1. Such a topic makes {@link #assertConclusive} fail instead.
+     * <p>This assertion also fails if the application writes to a topic with only one replica. This rule applies only if the check used
+     * {@link DeliveryCheck#application} and injected {@link DeliveryFault#KILL_LEADER} on a cluster with several brokers. The rule does not
+     * apply to a topic that was created during the run on a cluster whose default replication factor is 1. Such a topic makes
+     * {@link #assertConclusive} fail instead.
      *
      * @return this
      */

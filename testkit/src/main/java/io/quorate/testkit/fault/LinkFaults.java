@@ -83,7 +83,7 @@ public final class LinkFaults {
     /**
      * Adds latency to all traffic on the links.
      *
-     * @param oneWay the delay in each direction; a round trip takes twice as long
+     * @param oneWay the delay in each direction; a round trip is delayed by twice this value
      * @return a fault that removes the latency when closed
      */
     public Fault slow(Duration oneWay) {

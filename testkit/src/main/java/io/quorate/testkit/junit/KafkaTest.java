@@ -27,11 +27,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p><b>Scope.</b> On a class, all tests of the class and of its nested classes share the cluster; injected topics and groups have unique
- * names in each test. On a method, the test gets its own cluster, even if the class has the same settings. If a test is covered by several
- * of these annotations, the innermost one applies. You can use {@code @KafkaTest} as a meta-annotation to define shared defaults: {@code
- * @KafkaTest(nodes = 3, version = "3.9.2") @interface TeamKafkaTest {}}. This annotation does not make a method a test, so the method also
- * needs {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions}.
+ * <p><b>Scope.</b> If you annotate a class, all tests of the class and of its nested classes share the cluster; injected topics and groups
+ * have unique names in each test. If you annotate a method, the test gets its own cluster, even if the class has the same settings. If a
+ * test is covered by several of these annotations, the innermost one applies. You can use {@code @KafkaTest} as a meta-annotation to define
+ * shared defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface TeamKafkaTest {}}. This annotation does not make a method a
+ * test, so the method also needs {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions}.
  *
  * <p><b>Lifecycle.</b> The cluster starts when the first test needs it, and stops after the last test of the class, or after the annotated
  * method. If a test fails, the logs and data of the nodes are kept, and the test failure reports their directory. Test classes can run in
@@ -39,9 +39,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p><b>Spring.</b> Put the annotation on the class, for example next to {@code @SpringBootTest}. A Spring test cannot use it on a method.
  * The annotation overrides the broker addresses and security settings under {@code spring.kafka} and {@code spring.cloud.stream}, so the
- * application and the injected objects use the same cluster. The annotation cannot override system properties or environment variables for
- * a Spring Cloud Stream binder. If such a property or variable conflicts with the test cluster's connection settings, the application is
- * not started.
+ * application and the injected objects use the same cluster. In a Spring Cloud Stream binder, system properties and environment variables
+ * take precedence over the annotation. If such a property or variable conflicts with the test cluster's connection settings, the
+ * application is not started.
  *
  * <p>Spring test classes that share a cached application context also share one cluster, which stops after the context is closed. In a
  * Spring test, the brokers auto-create topics that are not listed in {@link #topics()}.
@@ -57,11 +57,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *   <li>{@link io.quorate.testkit.load.Workload}: an idempotent producer, a transactional producer and a group of two consumers, running on
  *       a new topic and stopped after the test
  *   <li>a {@link io.quorate.testkit.load.WorkloadBuilder} for this cluster
- *   <li>{@link io.quorate.testkit.fault.Faults}, undone after the test
+ *   <li>{@link io.quorate.testkit.fault.Faults}: injects faults, which are undone after the test
  * </ul>
  *
- * <p>The brokers are not on the test class path, which needs only {@code kafka-clients}. For settings that the annotation lacks,
- * pass a builder to {@link TestClusterExtension}.
+ * <p>The test class path needs only {@code kafka-clients}, not the broker's classes. For settings that the annotation lacks, pass a builder
+ * to {@link TestClusterExtension}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -72,7 +72,7 @@ public @interface KafkaTest {
     /** {@return the number of nodes; at least 1} With {@link Layout#SEPARATE}, this number does not include the controllers. */
     int nodes() default 3;
 
-    /** {@return the number of controllers with {@link Layout#SEPARATE}; at least 1} */
+    /** {@return the number of controllers if the layout is {@link Layout#SEPARATE}; at least 1} */
     int controllers() default 3;
 
     /** {@return the roles of the nodes; by default each is both broker and controller} */

@@ -82,7 +82,7 @@ public final class RollingUpgradeCoordinator {
     /**
      * Returns a builder with the client and the settings of a {@link Quorate}.
      *
-     * @param quorate the cluster
+     * @param quorate the instance that provides the client and the settings
      * @param lifecycle stops, updates and starts the nodes
      * @param journal records progress, so that a run can resume after a crash; it must not be stored in this cluster
      * @return the builder
@@ -115,7 +115,8 @@ public final class RollingUpgradeCoordinator {
 
     /**
      * Starts or resumes the finalization, which may be irreversible. It first verifies that every node runs the target release. With KRaft
-     * it then raises the feature levels one by one. With ZooKeeper it restarts the brokers without {@code inter.broker.protocol.version}.
+     * it then raises the feature levels one by one. With ZooKeeper it removes {@code inter.broker.protocol.version} from each broker's
+     * configuration and restarts the broker.
      *
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
@@ -142,7 +143,7 @@ public final class RollingUpgradeCoordinator {
      * Resumes the restarts, finalization or rollback that the journal records as unfinished; see
      * {@link io.quorate.upgrade.Upgrades#resume(Map)}.
      *
-     * @param secrets the secrets of the plan's config changes
+     * @param secrets the secret values that the plan's config changes need; the journal does not store them
      * @return the run; empty if there is none
      */
     public Optional<UpgradeExecution> resume(Map<String, String> secrets) {
@@ -162,8 +163,9 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Abandons the unfinished run, so that another plan can be started. The journal's fencing token is not reset. No node is changed or
-     * started.
+     * Abandons the unfinished run, so that another plan can be started. The journal's
+     * {@linkplain io.quorate.upgrade.lifecycle.Fence fencing token}, which locks out earlier coordinators, is not reset. No node is changed
+     * or started.
      *
      * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
@@ -225,8 +227,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a controlled shutdown may take. The default is 5 min. The node is never killed. If the shutdown takes longer, the
-         * run reports a warning and keeps waiting for up to {@link #nodeTimeout}.
+         * Sets how long a controlled shutdown may take. The default is 5 min. If the shutdown takes longer, the run reports a warning and
+         * keeps waiting for up to {@link #nodeTimeout}. The run never kills the node.
          *
          * @param value a positive duration
          * @return this builder
@@ -237,9 +239,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long to wait for a restarted node whose log recovery or catch-up has stopped making progress. The default is 10 min. The
-         * same limit applies separately to the time during which the cluster's state cannot be read. If the state is unreadable for that
-         * long, the run ends as {@code BLOCKED} and does not revert the node's update.
+         * Sets how long to wait for a restarted node whose log recovery or catch-up has stopped making progress. The default is 10 min. A
+         * separate timer with the same limit runs while the cluster's state cannot be read. If that timer expires, the run ends as
+         * {@code BLOCKED} and does not revert the node's update.
          *
          * @param value a positive duration
          * @return this builder
@@ -316,7 +318,7 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets a pause after each node, for example to let its caches fill. If not set, there is none.
+         * Sets how long to pause after each node is restarted, for example to let its caches fill. By default, the run does not pause.
          *
          * @param value zero or a positive duration
          * @return this builder
@@ -405,7 +407,7 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets a listener. If not set, there is none.
+         * Sets the listener that receives the run's events. By default, there is no listener.
          *
          * @param value the listener
          * @return this builder

@@ -102,7 +102,7 @@ public final class UpgradeObserver {
     /**
      * Returns a builder with the client and the settings of a {@link Quorate}.
      *
-     * @param quorate the cluster
+     * @param quorate the instance that provides the client and the settings
      * @return the builder
      */
     public static Builder builder(Quorate quorate) {
@@ -377,8 +377,8 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets the lifecycle used to query the hosts. If not set, the observer cannot determine the nodes' patch releases and Java
-         * versions, or whether clients use deprecated API versions.
+         * Sets the {@link BrokerLifecycle} that queries the hosts. If not set, the observer cannot determine the nodes' patch releases and
+         * Java versions, or whether clients use deprecated API versions.
          *
          * @param value the lifecycle of the nodes; only its read-only methods are called
          * @return this builder
