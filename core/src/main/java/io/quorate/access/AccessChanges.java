@@ -33,11 +33,13 @@ import org.apache.kafka.common.acl.AclBinding;
  * planning, and again before each write:
  *
  * <ul>
- *   <li>An ALLOW is created only after the declared DENY ACLs that restrict it exist. If a creation fails, nothing is removed.
- *   <li>An ALLOW is removed only after the declared ALLOW ACLs that replace it exist.
- *   <li>A DENY is removed only after the declared DENY ACLs that replace it exist. Any undeclared ALLOW that the DENY restricts must be
- *       removed first. If such an ALLOW is on a resource that the policy does not {@linkplain io.quorate.topic.Ownership own}, the DENY
- *       stays. To keep this DENY, declare it in the policy. To have it removed, declare an ALLOW for the access that it denies.
+ *   <li>If the policy declares DENY ACLs that restrict a new ALLOW, they must exist before the ALLOW is created. If a creation fails,
+ *       nothing is removed.
+ *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, they must exist before the old ALLOW is removed.
+ *   <li>If the policy declares DENY ACLs that replace an old DENY, they must exist before the old DENY is removed. Any undeclared ALLOW
+ *       that the DENY restricts must be removed first. If such an ALLOW is on a resource that the policy does not
+ *       {@linkplain io.quorate.topic.Ownership own}, the DENY is not removed, and is reported as undeclared. If you want the DENY, declare
+ *       it in the policy. Otherwise, declare an ALLOW for the access that it denies, so that the DENY can be removed.
  *   <li>If {@code allow.everyone.if.no.acl.found} is enabled or cannot be read, a resource without ACLs may be open to everyone. The last
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If no ACLs are
  *       declared, the removal needs a consent for the resource.

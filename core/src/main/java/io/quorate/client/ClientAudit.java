@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the configuration of a client, and reports what is wrong, why, and how to fix it. Kafka's clients silently accept
- * many settings that lose data or stall, so the audit checks the effective configuration, including defaults.
+ * Checks the configuration of a client, and reports what is wrong, why, and how to fix it. Kafka's clients silently accept many settings
+ * that cause data loss or stalls, so the audit checks the effective configuration, including defaults.
  *
  * <pre>{@code
  * ClientAudit.builder(ClientRole.PRODUCER)
@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * shows no secrets. It parses the configuration with the kafka-clients library on the class path. That library may log the settings at INFO
  * level, but does not log passwords. Immutable and thread-safe.
  *
- * <p>For Streams, the embedded producer and consumer are audited as well, and the keys of their findings begin with {@code producer.} and
- * {@code consumer.}. With spring-kafka on the class path, a missing {@code group.id} or {@code enable.auto.commit} is only a warning,
- * because Spring's Kafka listeners set both.
+ * <p>For Streams, the embedded producer and consumer are audited as well, and the config keys in their findings begin with
+ * {@code producer.} and {@code consumer.}. With spring-kafka on the class path, a missing {@code group.id} or {@code enable.auto.commit} is
+ * only a warning, because Spring's Kafka listeners set both.
  */
 public final class ClientAudit {
     private static final Comparator<AuditFinding> WORST_FIRST = Comparator.comparing(AuditFinding::severity)
@@ -290,7 +290,7 @@ public final class ClientAudit {
 
         /**
          * Declares that the client runs with a different class path from the audit, for example because its config file is audited by a
-         * separate tool. If not set, a class that cannot be loaded from the audit's own class path is an error.
+         * separate tool. By default, a class that cannot be loaded from the audit's own class path is an error.
          *
          * @return this builder
          */

@@ -207,7 +207,7 @@ public final class ResetRequest {
 
         /**
          * Sets how the reset handles a target that is out of range. An offset is out of range if it is outside the log. A time is out of
-         * range if it is in the future. A time is also out of range if it is later than the last record of every partition and the reset
+         * range if it is in the future. A time is also out of range if the records in all partitions are older than that time and the reset
          * would skip unread records. The default is {@link OutOfRange#REFUSE}.
          *
          * @param what whether to refuse the plan or to clamp the target
@@ -219,8 +219,8 @@ public final class ResetRequest {
         }
 
         /**
-         * Allows a group that does not exist: the reset creates it as an empty classic group. By default this is refused, because
-         * Kafka would create a group for a misspelled name.
+         * Allows the reset to create the group, as an empty classic group, if it does not exist. By default, such a reset is refused,
+         * because Kafka would create a group for a misspelled name.
          *
          * @return this builder
          */

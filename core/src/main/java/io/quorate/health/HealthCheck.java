@@ -94,8 +94,10 @@ public final class HealthCheck {
 
     /**
      * Adds findings on transactions and tiered storage, which a {@link ClusterState} does not cover. If either kind of data was requested
-     * but could not be read, the status is {@link HealthStatus#DEGRADED} or worse. The status is not affected if the cluster does not
-     * support the read, or if the read was denied and the policy ignores that section.
+     * but could not be read, the status is {@link HealthStatus#DEGRADED} or worse. There are two exceptions, in which the status is not
+     * affected. The first is that the cluster does not support the request for the data. The second is that the principal is not authorized
+     * to read the data, and the policy ignores the corresponding section ({@link HealthSection#TRANSACTIONS} or
+     * {@link HealthSection#TIERED_STORAGE}).
      *
      * @param verdict a result of {@code check}
      * @param transactions the long-running transactions

@@ -167,7 +167,7 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many brokers may be missing before the finding about missing brokers becomes critical. The default is 1, which a
+         * Sets how many missing brokers are tolerated. If more are missing, the finding about them is critical. The default is 1, which a
          * replication factor of 3 with {@code min.insync.replicas=2} tolerates without affecting producers.
          *
          * @param brokers the number of brokers; must not be negative
@@ -257,8 +257,8 @@ public final class HealthPolicy {
         /**
          * Sets the sections of the cluster state that are expected to be unavailable. A section may be unavailable because the principal
          * may not read it, the cluster does not support it, or it was not requested. In these cases, an ignored section produces only an
-         * INFO finding, and the cluster can still be healthy. A request that fails for any other reason is still reported. By default,
-         * every section is required.
+         * INFO finding, and the cluster can still be healthy. Any other failure to read the section is reported as if the section were not
+         * ignored. By default, every section is required.
          *
          * <p>Brokers and topics cannot be ignored. If you ignore the quorum, the health check cannot detect that the brokers' metadata is
          * stale.
@@ -304,9 +304,9 @@ public final class HealthPolicy {
 
         /**
          * Makes {@code retention-at-risk} an INFO finding instead of a warning. The finding warns of KAFKA-17584: after a dynamic log
-         * config change, a broker may use seven days instead of a retention time that is set in hours or minutes. Call this method if every
-         * broker has the fix, as Kafka 3.7.2 and 3.8.1 do. Quorate cannot detect the fix, because brokers do not report their patch
-         * release.
+         * config change, a broker may ignore a retention time that is set in hours or minutes, and retain records for seven days instead.
+         * Call this method if every broker has the fix, as Kafka 3.7.2 and 3.8.1 do. Quorate cannot detect the fix, because brokers do not
+         * report their patch release.
          *
          * @return this builder
          */

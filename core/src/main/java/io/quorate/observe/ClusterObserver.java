@@ -153,7 +153,7 @@ public final class ClusterObserver {
 
         /**
          * Sets the sections to read in addition to the brokers. By default, all are read. If a topic has fewer replicas than its
-         * {@code min.insync.replicas}, the broker's release decides whether the topic accepts writes. To determine the release in that
+         * {@code min.insync.replicas}, whether it accepts writes depends on the broker's Kafka release. To determine the release in that
          * case, the observer also reads the features and broker configs that it needs, provided that the principal may read them.
          *
          * @param wanted the sections
@@ -225,9 +225,9 @@ public final class ClusterObserver {
         }
 
         /**
-         * Acknowledges that the principal may describe every topic. The observer cannot verify this if the principal lacks DESCRIBE on the
-         * cluster, or if the cluster reports neither log dirs nor ACLs. In those cases, operations that could harm a hidden topic refuse to
-         * run unless you call this method. Topics that are known to be hidden are reported either way.
+         * Declares that the principal is authorized to describe every topic. The observer cannot verify this if the principal lacks
+         * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. In those cases, operations that could harm a hidden
+         * topic refuse to run unless you call this method. Topics that are known to be hidden are reported either way.
          *
          * @return this builder
          */
@@ -238,8 +238,8 @@ public final class ClusterObserver {
 
         /**
          * Skips the check for topics that ACLs hide from the principal, so {@link ClusterState#topicVisibility()} is unknown. Use this
-         * method for frequent polls and for callers that need only some topics. If not set, visibility is checked whenever topics are
-         * listed. The check takes a few more requests unless log dirs are read anyway.
+         * method for frequent polls and for callers that need only some topics. By default, visibility is checked whenever topics are
+         * listed. The check sends a few extra requests, unless the observer already reads the log dirs.
          *
          * @return this builder
          */

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules for every topic of a cluster, declared or not. Replication rules also apply to Kafka's internal topics; rules for names and
- * partition counts do not.
+ * Rules for every topic of a cluster, including undeclared topics. Replication rules also apply to Kafka's internal topics; rules for
+ * names and partition counts do not.
  *
  * <p>Immutable and thread-safe.
  */
@@ -130,7 +130,7 @@ public final class TopicRules {
         private Builder() {}
 
         /**
-         * Sets the minimum replication factor. Default: unrestricted.
+         * Sets the minimum replication factor. By default, there is no restriction.
          *
          * @param replicas the number of replicas; at least 1
          * @return this builder
@@ -142,8 +142,8 @@ public final class TopicRules {
         }
 
         /**
-         * Sets the lowest allowed {@code min.insync.replicas}. A topic's value must also be below its replication factor. Default:
-         * unrestricted.
+         * Sets the lowest allowed {@code min.insync.replicas}. A topic's value must also be below its replication factor. By default, there
+         * is no restriction.
          *
          * @param replicas the number of replicas; at least 1
          * @return this builder
@@ -165,7 +165,7 @@ public final class TopicRules {
         }
 
         /**
-         * Sets the pattern that the entire topic name must match. Default: unrestricted.
+         * Sets the pattern that the entire topic name must match. By default, there is no restriction.
          *
          * @param pattern a regular expression
          * @return this builder
@@ -176,7 +176,7 @@ public final class TopicRules {
         }
 
         /**
-         * Sets the allowed partition counts. Default: unrestricted.
+         * Sets the allowed partition counts. By default, there is no restriction.
          *
          * @param minimum the minimum count, at least 1
          * @param maximum the maximum count

@@ -26,7 +26,7 @@ public record Durability(
         UncleanElection uncleanElection,
         TopicCreation topicCreation,
         Optional<Duration> retention) {
-    /** Whether an out-of-sync replica may become leader, which loses the records that it has not replicated. */
+    /** Whether an out-of-sync replica may become leader. If it does, the records that it has not replicated are lost. */
     public enum UncleanElection {
         /** Unclean leader election is disabled. */
         REFUSED,

@@ -120,8 +120,8 @@ public final class TopologyChange {
 
     /**
      * {@return the topology after the change} This is the declared topology, in which the remaining nodes keep their current racks and
-     * pods. Pass it to {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or {@code KubernetesManifests}. The files
-     * generated from it cannot bootstrap a dynamic quorum.
+     * pods. Pass it to {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or {@code KubernetesManifests}. With a dynamic
+     * quorum, the generated files deliberately name no initial voters, so that a node with empty storage cannot bootstrap a second quorum.
      */
     public ClusterTopology topology() {
         return topology;
@@ -152,9 +152,9 @@ public final class TopologyChange {
      * those settings alone causes no restart. If the node restarts for another reason, the result includes {@code super.users} and every
      * secret or plugin setting that the topology declares as a property.
      *
-     * <p>The settings of some nodes, such as dedicated controllers, cannot be read. Quorate assumes that a setting that changes on any
-     * other node also changes on such a node, and includes that setting in the result. However, the node's addresses and log dirs are left
-     * unchanged.
+     * <p>The settings of some nodes, such as dedicated controllers, cannot be read. For such a node, Quorate infers the changes from the
+     * other nodes: if a setting changes on at least one of them, the result includes that setting for this node too. However, the node's
+     * addresses and log dirs are left unchanged.
      *
      * @param nodeId the node
      * @return the new values by key; empty if the node is not restarted

@@ -35,8 +35,8 @@ import org.apache.kafka.common.KafkaException;
  * transactions.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>Needs Kafka 3.0 or later. Aborting a hanging transaction needs {@code CLUSTER_ACTION} on the cluster. Aborting any other transaction
- * needs {@code WRITE} on its transactional id.
+ * <p>Needs Kafka 3.0 or later. A transaction is hanging if it is open in a partition but not on its coordinator. Aborting a hanging
+ * transaction needs {@code CLUSTER_ACTION} on the cluster. Aborting any other transaction needs {@code WRITE} on its transactional id.
  *
  * <p>Thread-safe. The caller owns the {@code Admin} client and closes it.
  */
@@ -81,8 +81,8 @@ public final class TransactionChanges {
     }
 
     /**
-     * Like {@link #plan}, but the plan also includes transactions whose state on the coordinator is
-     * {@link OpenTransaction.Standing#UNKNOWN}. Use this method if a coordinator is permanently lost. If that coordinator had already
+     * Like {@link #plan}, but the plan also includes transactions whose state could not be read from their coordinator
+     * ({@link OpenTransaction.Standing#UNKNOWN}). Use this method if a coordinator is permanently lost. If that coordinator had already
      * decided to commit a transaction, that transaction ends up committed in some partitions and aborted in others.
      *
      * @param chosen the transactions to abort

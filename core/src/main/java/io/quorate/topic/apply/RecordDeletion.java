@@ -37,8 +37,8 @@ import org.apache.kafka.common.TopicPartition;
  * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).requireSuccess();
  * }</pre>
  *
- * <p>Needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. Moving a group's offsets needs READ on the
- * group and on the topics.
+ * <p>The principal needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. Moving a group's offsets needs
+ * READ on the group and on the topics.
  *
  * <p>This class is thread-safe. The caller owns the {@code Admin} client and closes it. If no broker responds, each method throws
  * {@link io.quorate.observe.ClusterObservationException}.
@@ -88,7 +88,7 @@ public final class RecordDeletion {
      * Plans to delete the records before the given offsets. Changes nothing.
      *
      * @param before the first offset to keep, by partition; -1 for the current last stable offset. An empty map deletes nothing
-     * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
+     * @return the plan: the records to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan plan(Map<TopicPartition, Long> before) {
         return new DeletionReader(
@@ -103,17 +103,18 @@ public final class RecordDeletion {
      * nothing.
      *
      * <p>Kafka's timestamp lookup skips records without a timestamp, as if they were old. The plan deletes such records if a record older
-     * than the given time follows them. Otherwise, the plan keeps them and includes a note. To detect records without a timestamp that
-     * follow old records, this method reads the record before the offset that the lookup returned. That read needs {@link #checkWith} and
-     * READ on the topic.
+     * than the given time follows them. Otherwise, the plan keeps them and includes a note. To find out whether the lookup skipped any
+     * records that should be kept, this method fetches the record just before the returned offset. The fetch requires both
+     * {@link #checkWith} and READ on the topic.
      *
-     * <p>Without that read, the method detects such records in only two cases. With READ on the topic, it detects records that an
-     * idempotent producer wrote. With Kafka 3.0 or newer, it detects records that fill a whole segment and are followed by newer records.
+     * <p>If the method cannot fetch that record, it relies on the brokers' metadata, which reveals records without a timestamp in only two
+     * cases. In the first case, an idempotent producer wrote them, and the principal has READ on the topic, which is needed to describe
+     * producers. In the second case, they fill a whole segment, newer records follow them, and the brokers run Kafka 3.0 or newer.
      * Undetected records without a timestamp are deleted as old records, and the plan says that it could not check for them.
      *
      * @param topic the topic
      * @param before the cutoff time; a time in the future is refused
-     * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
+     * @return the plan: the records to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan plan(String topic, Instant before) {
         return new DeletionReader(calls, Set.of(topic)).beforeTime(before, time.now(), preceding);
@@ -126,7 +127,7 @@ public final class RecordDeletion {
      * transaction onwards are also kept, and the plan warns about them.
      *
      * @param topic the topic
-     * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
+     * @return the plan: the records to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan planPurge(String topic) {
         return new DeletionReader(calls, Set.of(topic)).allRecords();
@@ -137,7 +138,7 @@ public final class RecordDeletion {
      * {@code kafka-delete-records.sh}. Changes nothing.
      *
      * @param offsetJsonFile the file
-     * @return the plan: the offsets to delete, the groups that have not consumed them, and any blocking problems
+     * @return the plan: the records to delete, the groups that have not consumed them, and any blocking problems
      * @throws IOException if the file cannot be read
      * @throws IllegalArgumentException if the file is malformed, or names a partition twice
      */
@@ -146,8 +147,8 @@ public final class RecordDeletion {
     }
 
     /**
-     * Reads back a plan that another process made. The plan keeps the reviewed offsets, even if it was planned by timestamp. {@link #apply}
-     * refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
+     * Reads back a plan that another process made. The restored plan has the original offsets; a cutoff time is not looked up again.
+     * {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
      *
      * @param json the result of {@link RecordDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares topics with their declarations, and creates or repairs them as far as you allow.
+ * Compares topics with their declarations, and creates or repairs them. You choose which kinds of change are allowed.
  *
  * <pre>{@code
  * TopicReconciler topics = quorate.topics();
@@ -50,6 +50,9 @@ import org.slf4j.LoggerFactory;
  *   <li>It reads the topics again, and reports the remaining differences, which are called drifts.
  * </ol>
  *
+ * <p>At start-up, an application can check its topics by calling {@link #require}, {@link #ensure} or {@link #start}. Such a call is a
+ * <em>start-up check</em>.
+ *
  * <p>The reconciler was tested with Kafka 4.3.1 and 3.9.2. Changing configs requires Kafka 2.3 or later.
  *
  * <p>This class is thread-safe. The caller owns {@code Admin} and closes it. Any number of applications may reconcile concurrently. A step
@@ -59,18 +62,18 @@ import org.slf4j.LoggerFactory;
  * <p>Besides individual topics, {@link TopicPolicies} can declare name patterns, which configure every matching topic, and rules, which are
  * requirements for all topics. If two patterns declare contradictory values for a setting, that setting is not changed, and the plan names
  * both patterns. Rules and patterns apply to the topics that the principal may describe. If the reconciler detects that ACLs hide other
- * topics, the report lists the hidden topics as "Not checked", and they do not fail the check.
+ * topics, the report says so in a "Not checked" line. Hidden topics do not cause a check to fail.
  *
  * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
  * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
  * min ISR. The broker count excludes controllers. It includes stopped brokers, except in ZooKeeper mode.
  *
  * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request for one partition, which counts against a controller
- * mutation quota. Dedicated controllers do not report a min ISR that is set only on the brokers. To read that value, the reconciler needs
- * {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read, the topic inherits the default min ISR. It then gets one replica
- * on each broker if the cluster has up to three brokers, and the default replication factor otherwise. If the cluster rejects a value that
- * the reconciler chose, the cluster's default is used instead. The result names the chosen values. These values do not become part of the
- * policy, so later checks do not enforce them.
+ * mutation quota. If the cluster has dedicated controllers, the response does not reflect a min ISR that is set only on the brokers. To
+ * read that value, the reconciler needs {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read, the topic inherits the
+ * default min ISR. It then gets one replica on each broker if the cluster has up to three brokers, and the default replication factor
+ * otherwise. If the cluster rejects a value that the reconciler chose, the cluster's default is used instead. The result names the chosen
+ * values. These values do not become part of the policy, so later checks do not enforce them.
  *
  * <p>During a reassignment, the reconciler compares the declaration with the target replication factor, and adds no partitions. Without
  * {@code DESCRIBE} on the cluster, it cannot list reassignments. If a partition then has more replicas than declared and a replica is out
@@ -80,10 +83,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If a topic inherits a config, the reconciler reads the default from each broker, including synonyms such as
  * {@code log.retention.hours}. A stopped broker is assumed to have the defaults of the other brokers. However, if all replicas of a
- * partition are on stopped brokers, the reconciler assumes the value that makes a change riskiest. In a start-up check, or without
- * {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the value from the broker that answers the request for the topic's configs.
- * When a step removes an override, the topic falls back to the broker default. The reconciler assumes the riskiest value for that default
- * unless it can read the configs of all brokers that host the topic.
+ * partition are on stopped brokers, the reconciler assumes the worst case, which is the default under which the planned change would carry
+ * the most risk. In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the value from the broker
+ * that answers the request for the topic's configs. When a step removes an override, the topic falls back to the broker default. The
+ * reconciler also assumes the worst case for that default, unless it can read the configs of all brokers that host the topic.
  */
 public final class TopicReconciler {
     private final Admin admin;
@@ -171,8 +174,9 @@ public final class TopicReconciler {
      * Explains the plan that {@link #plan(TopicReport, Mode, TopicConsent...)} makes, and says which steps brokers have not validated.
      *
      * <p>Brokers validate new topics and config changes, and run their policy plug-ins on them. Partitions count against the controller
-     * mutation quota even if they are only validated. If such a quota is set, or quotas cannot be read, this method therefore validates
-     * only one single-partition topic for each combination of replication factor and configs.
+     * mutation quota even if they are only validated. If such a quota is set, or quotas cannot be read, this method therefore groups the
+     * new topics by replication factor and configs. It asks the brokers to validate one topic from each group, with the partition count
+     * reduced to one.
      *
      * <p>If the principal is read-only or throttled, or the brokers do not respond, the method checks Apache Kafka's rules locally. Added
      * partitions are always checked locally, against the number of brokers and the KRaft controller's limit of 10,000 partitions in one
@@ -237,9 +241,9 @@ public final class TopicReconciler {
      * Applies changes that were planned earlier. A step is refused if its topic has changed since planning.
      *
      * <p>The risk of a step can depend on other configs and on broker defaults. The step is also refused if any of those values has
-     * changed. A step that adds partitions without consent to {@code DATA_LOSS} is refused if the topic has become compacted since
-     * planning. The compaction check needs the original plan's list of steps, so it is skipped for a plan that you build from individual
-     * steps.
+     * changed. Adding partitions to a compacted topic requires consent to {@code DATA_LOSS}. If a topic has become compacted since planning
+     * and you did not give that consent, the step that adds partitions is refused. This precondition is stored in the list that
+     * {@link TopicChanges#steps()} returns, so it is not checked for a plan that you build from individual steps.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan has no {@linkplain TopicChanges#leftOut() unfixed violations}
@@ -274,8 +278,8 @@ public final class TopicReconciler {
      * @param policies the topics that the application needs
      * @param timeout the time limit for the whole check
      * @return the result, which may have warnings
-     * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application; {@link TopicPolicies#failingIfUnsafe()}
-     *     tolerates more differences
+     * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application. With
+     *     {@link TopicPolicies#failingIfUnsafe()}, fewer differences count as harmful
      */
     @CanIgnoreReturnValue
     public StartUpResult require(TopicPolicies policies, Duration timeout) {
@@ -283,7 +287,8 @@ public final class TopicReconciler {
     }
 
     /**
-     * Like {@link #require(TopicPolicies, Duration)}, but also makes the changes that the mode allows without a consent.
+     * Like {@link #require(TopicPolicies, Duration)}, but also makes the changes that the mode allows. Changes that require a consent are
+     * not made.
      *
      * @param policies the topics that the application needs
      * @param mode the allowed changes
@@ -309,15 +314,15 @@ public final class TopicReconciler {
      * {@code request.timeout.ms}. When the client rebootstraps, it discards the brokers that it has discovered, so list several brokers in
      * {@code bootstrap.servers}. {@code Quorate.connect} sets both the request timeout and the rebootstrap trigger.
      *
-     * <p>Policies can reserve topic names for the application. These names are called {@linkplain TopicPolicies#owned() owned names}. The
-     * check lists all topics only if the policies have rules, patterns or owned names, or if it needs to suggest a similar name for a
-     * missing topic. If the policies have rules but no owned names, the rules apply to the whole cluster. The check then reads every topic,
-     * so that you can use {@link StartUpResult#failingOn} to fail on any of them. If other teams' topics do not matter, pass
-     * {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
+     * <p>Policies can declare {@linkplain TopicPolicies#owned() owned names}, which are the topic names and prefixes that the application
+     * manages. The check requests the list of all topics from the brokers only if the policies have rules, patterns or owned names, or if
+     * it needs to suggest a similar name for a missing topic. If the policies have rules but no owned names, the rules apply to the whole
+     * cluster. The check then reads every topic, so that you can use {@link StartUpResult#failingOn} to fail on any of them. If other
+     * teams' topics do not matter, pass {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
      *
      * @param policies the topics that the application needs
      * @param mode the allowed changes
-     * @param timeout the time limit for the whole check, apart from {@link Builder#reassignWithin}
+     * @param timeout the time limit for the whole check; in mode {@code REASSIGN}, {@link Builder#reassignWithin} is added to it
      * @param consents the accepted risks, topic by topic
      * @return the result, to be checked by the caller
      * @throws io.quorate.observe.ClusterObservationException if no broker responds in time, or the login fails
@@ -413,7 +418,7 @@ public final class TopicReconciler {
         }
 
         /**
-         * Sets the timeout of each call. The default is 10 s, which outlasts a leader election.
+         * Sets the timeout of each {@code Admin} call. The default is 10 s, which outlasts a leader election.
          *
          * @param timeout the timeout; must be positive
          * @return this builder
@@ -496,7 +501,7 @@ public final class TopicReconciler {
 
         /**
          * Lets the reconciler take claims (expiring locks) when it changes replication factors. If not set, such changes are refused on a
-         * cluster that uses claims.
+         * cluster on which claims are enabled.
          *
          * @param ofCluster the cluster's claims, from {@code Quorate.claims()}
          * @return this builder

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The steps that make a cluster durable, or the reasons why the plan is refused. Nothing has been changed yet.
+ * The steps that make a cluster meet a {@link DurabilityPolicy}, or the reasons why the plan is refused. Nothing has been changed yet.
  *
  * <p>Immutable. Made by {@link DurabilityPlanner}.
  */
@@ -145,8 +145,8 @@ public final class DurabilityPlan implements Plan {
     }
 
     /**
-     * {@return the plan as human-readable text} The text lists the steps, the minimum duration of large copies, the problems, and the
-     * actions that are left to an operator.
+     * {@return the plan as human-readable text} The text lists the steps, the problems, and the actions that are left to an operator. If a
+     * large amount of data must be copied, it also gives the minimum time that copying takes.
      */
     @Override
     public String describe() {

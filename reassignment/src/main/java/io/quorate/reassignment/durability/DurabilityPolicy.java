@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The principal might not be authorized to describe every topic. A plan that retires a node or raises the default
  * {@code min.insync.replicas} affects all topics, so it is refused unless Quorate can confirm that all topics are visible. Any other plan
- * changes only the visible topics. If the policy might also cover a topic that is not visible, the {@link DurabilityChecklist} reports that
- * the policy is not met.
+ * changes only the visible topics. If there could be a hidden topic to which the policy applies, the {@link DurabilityChecklist} reports
+ * that the policy is not met.
  *
  * <p>The planner must be able to read the broker configs and, with KRaft, the quorum. With ZooKeeper, a plan has no quorum steps.
  */
@@ -119,7 +119,7 @@ public final class DurabilityPolicy {
                 + minInSyncReplicas + ", " + Text.count(controllers, "controller");
     }
 
-    /** Filters are compared with their own {@code equals}, so a lambda must be the same instance. */
+    /** Compares by value. Filters are compared with their own {@code equals}, so two lambdas match only if they are the same object. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof DurabilityPolicy that && values().equals(that.values());
@@ -209,7 +209,7 @@ public final class DurabilityPolicy {
 
         /**
          * Sets a controller's endpoint. This is needed for controllers that are not brokers, because the cluster only reports the endpoints
-         * of voters. If not set, the endpoint is taken from the node's own broker configs.
+         * of voters. If not set, the endpoint of a node that is not yet a voter is taken from its broker configs.
          *
          * @param nodeId the controller's node id
          * @param endpoint its controller listener
@@ -222,9 +222,9 @@ public final class DurabilityPolicy {
 
         /**
          * Names permanently removed nodes, such as a broker that was emptied and stopped. Executing the plan unregisters them and removes
-         * them from the quorum's voters. A node that still runs or hosts replicas is left alone, and the {@link DurabilityChecklist} is
-         * then not met. If not set, no node is retired. Before Kafka 4.0, a stopped broker is indistinguishable from an unregistered
-         * broker, so every new plan unregisters these nodes again.
+         * them from the quorum's voters. A node that still runs or hosts replicas is left alone, and the {@link DurabilityChecklist} then
+         * reports that the policy is not met. If not set, no node is retired. Before Kafka 4.0, a stopped broker is indistinguishable from
+         * an unregistered broker, so every new plan unregisters these nodes again.
          *
          * @param nodeIds their node ids
          * @return this builder
@@ -236,7 +236,7 @@ public final class DurabilityPolicy {
 
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. The plan then warns instead of being refused. By default, this is not allowed on any broker. This setting is stored
+         * leader keeps. Such a plan is then accepted with a warning. By default, this is not allowed on any broker. This setting is stored
          * with the plan.
          *
          * @param brokers their node ids

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Plans the moves that reach a goal. Each plan includes a lower bound on the number of moves that any equally balanced plan needs. By
- * default, the planner spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
+ * Plans the moves that reach a goal. Each plan includes a lower bound on the number of moves: no plan can achieve the same balance with
+ * fewer moves than that. By default, the planner spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
  *
  * <p>Planning is a pure function: the same cluster state and request always give the same plan, and nothing in the cluster is changed. This
  * class is thread-safe. {@link io.quorate.reassignment.Reassignments} reads the cluster, calls this planner, and runs its plans.
@@ -43,7 +43,7 @@ public final class ReassignmentPlanner {
      * @param state the observed brokers, topics and ongoing reassignments. Log dirs are also required, unless the goal only changes
      *     leaders. Topic configs are required if the goal changes the replication factor
      * @param request what to plan
-     * @return the plan, which has problems if the goal cannot be reached
+     * @return the plan, which lists the blocking problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(ClusterState state, ReassignmentRequest request) {
         return plan(state, request, partitions -> Map.of());
@@ -57,7 +57,7 @@ public final class ReassignmentPlanner {
      * @param request what to plan
      * @param oldestRecords a function that returns the timestamp of each partition's first record, if known. The function is called only if
      *     a receiving broker has stricter retention settings than the leader
-     * @return the plan, which has problems if the goal cannot be reached
+     * @return the plan, which lists the blocking problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(
             ClusterState state,
@@ -73,12 +73,12 @@ public final class ReassignmentPlanner {
         return PlacementSummary.plan(state.clusterId(), nothing, request, none);
     }
 
-    /** Plans from a replica map, for example one that was read from files.
+    /**
      *
      * @param clusterId the cluster's id; empty if unknown
      * @param cluster the current replica placement
      * @param request what to plan
-     * @return the plan, which has problems if the goal cannot be reached
+     * @return the plan, which lists the blocking problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(String clusterId, ReplicaMap cluster, ReassignmentRequest request) {
         List<PlanProblem> problems = RequestCheck.of(cluster, request);

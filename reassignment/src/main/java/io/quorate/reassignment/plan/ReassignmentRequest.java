@@ -150,7 +150,7 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Returns whether a partition stays as it is although its topic is in scope.
+     * Returns whether a partition is pinned. A pinned partition is not changed, even if its topic is in scope.
      *
      * @param topic the topic's name
      * @param partition the partition's number
@@ -206,7 +206,7 @@ public final class ReassignmentRequest {
         return goal + ", " + movement + ", " + weight + ", racks " + racks;
     }
 
-    /** Filters are compared with their own {@code equals}, so a lambda must be the same instance. */
+    /** Compares by value. Filters are compared with their own {@code equals}, so two lambdas match only if they are the same object. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ReassignmentRequest that && values().equals(that.values());
@@ -343,8 +343,8 @@ public final class ReassignmentRequest {
 
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. The plan then warns instead of being refused. By default, this is not allowed for any broker. This setting is
-         * stored with the plan.
+         * leader keeps. Such a plan is then accepted with a warning. By default, this is not allowed for any broker. This setting is stored
+         * with the plan.
          *
          * @param brokers their node ids
          * @return this builder
@@ -355,10 +355,10 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the relative capacities of brokers. Brokers that are not named have the capacity of their {@link PlacementBroker}, usually
-         * 1. If neither the request nor a {@code PlacementBroker} sets a capacity, each broker's capacity is the size of its smallest log
-         * dir (reported since Kafka 3.3) times its number of log dirs. The smallest log dir is used because Kafka chooses a log dir by its
-         * partition count, not by its free space.
+         * Sets the relative capacities of brokers. Brokers that are not in the map have the capacity of their {@link PlacementBroker},
+         * usually 1. If neither the request nor a {@code PlacementBroker} sets a capacity, each broker's capacity is the size of its
+         * smallest log dir (reported since Kafka 3.3) times its number of log dirs. The smallest log dir is used because Kafka chooses a
+         * log dir by its partition count, not by its free space.
          *
          * @param byBroker the capacity of each broker, by node id; each must be greater than 0
          * @return this builder

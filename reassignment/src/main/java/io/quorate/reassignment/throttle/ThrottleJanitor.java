@@ -91,7 +91,7 @@ public final class ThrottleJanitor {
     /**
      * {@return a janitor with the client and the settings of a {@link Quorate}}
      *
-     * @param quorate the cluster
+     * @param quorate the connection to the cluster
      */
     public static ThrottleJanitor of(Quorate quorate) {
         return new ThrottleJanitor(
@@ -102,9 +102,9 @@ public final class ThrottleJanitor {
      * Looks for throttles that no ongoing reassignment needs. Changes nothing. Offline brokers are not queried. The report lists those
      * brokers in {@link ThrottleReport#gaps()}, along with topics that the principal may not describe.
      *
-     * @return the report. It lists no throttles while a tool has a {@linkplain Claim claim} on the cluster or on any node. A claim marks an
-     *     operation in progress, which may still need its throttle. The report also lists no throttles if the ongoing reassignments or the
-     *     claims could not be read
+     * @return the report. It lists no throttles while a tool has a {@linkplain Claim claim} on the cluster or on any node, because a claim
+     *     marks an operation in progress, which may still need its throttle. The report also lists no throttles if the ongoing
+     *     reassignments or the claims could not be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster does not answer at all
      */
     public ThrottleReport observe() {
@@ -245,8 +245,8 @@ public final class ThrottleJanitor {
 
     /**
      * Restores the original throttle configs that earlier reassignment runs recorded in a journal. A run leaves its throttle behind if its
-     * process ends or a broker is down. After this call, any ongoing moves of these runs are unthrottled. To continue a run, resume it
-     * instead of calling this method.
+     * process ends early, or if a broker is down during the cleanup. After this call, any ongoing moves of these runs are unthrottled. To
+     * continue a run, resume it instead of calling this method.
      *
      * @param journal the journal with the original values
      * @return the status by plan id; empty if no cleanup is pending

@@ -19,9 +19,10 @@ import org.testcontainers.kafka.KafkaContainer;
  * }</pre>
  *
  * <p>The returned cluster supports the same operations as a cluster from {@link TestCluster#connect(Map)}. Its nodes can also be
- * {@linkplain TestCluster#pause paused} and resumed. Stopping, killing and all other operations on a node throw an
- * {@link UnsupportedOperationException} and change nothing. They are unsupported because a restarted container would get a different port.
- * {@link TestCluster#close()} undoes any injected faults that are still active, and resumes paused containers. It never stops a container.
+ * {@linkplain TestCluster#pause paused} and resumed. Any other operation on a node, such as stopping or killing it, throws an
+ * {@link UnsupportedOperationException} and changes nothing. These operations are unsupported because a restarted container would get a
+ * different port. {@link TestCluster#close()} undoes any injected faults that are still active, and resumes paused containers. It never
+ * stops a container.
  *
  * <p>Requires {@code org.testcontainers:testcontainers-kafka} 2.x or {@code org.testcontainers:kafka} 1.21.
  */
@@ -62,8 +63,8 @@ public final class KafkaContainers {
      * @param clientConfig {@code bootstrap.servers} and any security settings
      * @param containers the running containers of the brokers, at least one
      * @return the cluster, with the nodes that it has now
-     * @throws IllegalArgumentException if {@code bootstrap.servers} or the containers are missing, or if a container does not
-     *     publish the advertised port of exactly one broker
+     * @throws IllegalArgumentException if {@code bootstrap.servers} or the containers are missing, or if the published ports of a container
+     *     match no broker or more than one broker
      * @throws IllegalStateException if a container is not running, or is paused
      * @throws TestClusterException if the cluster does not respond
      */

@@ -16,7 +16,7 @@ import java.util.OptionalInt;
  * @param version the release that the process runs, or empty if unknown. For a stopped node, this is the release that is installed for the
  *     next start
  * @param exitCode the exit code of the last process, if known
- * @param lastError the last fatal line of its log, if that is known
+ * @param lastError the last line in the node's log that reports a fatal error, if known
  */
 public record NodeStatus(
         int nodeId,
@@ -29,7 +29,8 @@ public record NodeStatus(
     /**
      * Validates the components.
      *
-     * @throws IllegalArgumentException if a running process has no start id, because such a process could not be stopped safely
+     * @throws IllegalArgumentException if a running process has no start id, because a process must be identified before it can be stopped
+     *     safely
      */
     public NodeStatus {
         Objects.requireNonNull(state, "state");

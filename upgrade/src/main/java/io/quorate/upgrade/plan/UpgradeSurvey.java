@@ -120,17 +120,17 @@ public final class UpgradeSurvey {
         return protocols;
     }
 
-    /** {@return the information that the hosts report, by node id; empty without a lifecycle} */
+    /** {@return the information that the hosts report, by node id; empty if no lifecycle was used} */
     public Map<Integer, HostFacts> hosts() {
         return hosts;
     }
 
-    /** {@return the status of each node by its id, as the lifecycle reports it; empty without a lifecycle} */
+    /** {@return the status of each node by its id, as the lifecycle reports it; empty if no lifecycle was used} */
     public Map<Integer, NodeStatus> statuses() {
         return statuses;
     }
 
-    /** {@return the limits of each host by node id; empty without a lifecycle} */
+    /** {@return the restrictions that each host imposes on a restart, by node id; empty if no lifecycle was used} */
     public Map<Integer, Observed<HostLimits>> hostLimits() {
         return hostLimits;
     }
@@ -183,7 +183,7 @@ public final class UpgradeSurvey {
         return migratingControllers;
     }
 
-    /** {@return the registered controllers, including former ones; they are read only when planning an upgrade} */
+    /** {@return the registered controllers, including nodes that are no longer controllers} They are read only to plan an upgrade. */
     public Observed<Set<Integer>> registeredControllers() {
         return registeredControllers;
     }
@@ -305,7 +305,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the limits of each host. If not set, hosts have no limits.
+         * Sets the restrictions that each host imposes on a restart. If not set, no restrictions are assumed.
          *
          * @param byNode limits by node id
          * @return this builder
@@ -316,7 +316,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets why the target cannot be installed. If not set, the plan warns that this was not checked.
+         * Sets the reasons why the target release cannot be installed. If not set, the plan warns that this was not checked.
          *
          * @param byNode the reason by node id, or an empty {@code Optional} if the target can be installed
          * @return this builder
@@ -418,7 +418,7 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets why the lifecycle cannot apply the config changes in the upgrade request. If not set, no reason is known.
+         * Sets the reasons why the lifecycle cannot apply the config changes in the upgrade request. If not set, no reason is known.
          *
          * @param value the reasons
          * @return this builder

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * from Kafka's release jars and checked against real brokers. Add later releases with {@link #toBuilder()}. Immutable.
  */
 public final class ReleaseTable {
-    /** The feature whose level every node must support. */
+    /** The name of the metadata version feature. Every node must support the level that the cluster has finalized. */
     public static final String METADATA_VERSION = "metadata.version";
 
     /** The feature that makes the quorum dynamic. */
@@ -147,7 +147,7 @@ public final class ReleaseTable {
         return true;
     }
 
-    /** {@return the levels of features other than {@code metadata.version}, the earliest first} */
+    /** {@return the levels of features other than {@code metadata.version}, ordered by {@link FeatureLevel#defaultFrom()}} */
     public List<FeatureLevel> features() {
         return features;
     }
@@ -189,9 +189,9 @@ public final class ReleaseTable {
         private Builder() {}
 
         /**
-         * Adds or replaces a minor release. A release that is not in the table cannot be an upgrade target. The exception is a newer minor
-         * release that has the same major version as the newest release in the table. The planner assumes that such a release has the same
-         * requirements as the newest release in the table.
+         * Adds or replaces a minor release. A release that is not in the table cannot be an upgrade target. There is one exception: a later
+         * minor release of the table's newest major version is allowed. The planner assumes that such a release has the same requirements
+         * as the newest release in the table.
          *
          * @param facts the release and the versions that it supports
          * @return this builder

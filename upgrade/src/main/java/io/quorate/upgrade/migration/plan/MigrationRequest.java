@@ -137,9 +137,9 @@ public final class MigrationRequest {
         }
 
         /**
-         * Adds a setting for every controller. Examples are {@code log.dirs}, key stores, the same {@code zookeeper.*} security settings as
-         * the brokers have, {@code authorizer.class.name}, {@code super.users} and {@code password.encoder.secret}. By default, only the
-         * settings that the migration itself needs are applied.
+         * Adds a setting for every controller. Examples are {@code log.dirs}, key stores, {@code authorizer.class.name},
+         * {@code super.users}, {@code password.encoder.secret}, and the {@code zookeeper.*} security settings that the brokers use. By
+         * default, only the settings that the migration itself needs are applied.
          *
          * @param key the Kafka config key
          * @param value its value

@@ -7,8 +7,8 @@ import io.quorate.upgrade.migration.state.MigrationSigns;
 import java.util.Optional;
 
 /**
- * The steps that take a migration from one phase to the next. The next step depends only on the state of the cluster, so a new upgrade
- * coordinator can take over wherever the previous one was killed.
+ * The steps that take a migration from one phase to the next. The next step depends only on the state of the cluster, so if the upgrade
+ * coordinator is killed at any point, a new one can continue the migration.
  */
 public enum MigrationStep {
     /** Controllers get their settings, their storage is formatted, and they start. */
@@ -37,7 +37,7 @@ public enum MigrationStep {
     }
 
     /**
-     * Returns the next step towards the dual-write phase.
+     * Returns the next step towards the dual-write phase, in which no broker uses ZooKeeper but the controllers still write to it.
      *
      * @param signs the migration state that each node reports
      * @param phase the phase derived from {@code signs}
