@@ -36,7 +36,7 @@ public final class QuorateConnector {
      *
      * @param timeout the timeout; must be positive
      * @return this connector
-     * @throws IllegalArgumentException if it is not positive
+     * @throws IllegalArgumentException if the timeout is not positive
      */
     public QuorateConnector callTimeout(Duration timeout) {
         this.callTimeout = Durations.positive("callTimeout", timeout);

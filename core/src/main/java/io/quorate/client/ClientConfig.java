@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. Secrets are never shown by {@link #explain()}, {@link #toString()} or the {@code toString} of {@link #asMap()}.
  *
  * <p>A preset adjusts its settings to the documented limits of Azure Event Hubs and of Amazon MSK with IAM. For Event Hubs,
- * {@code connections.max.idle.ms} and {@code metadata.max.age.ms} are 180000. Producers get {@code request.timeout.ms=30000},
- * {@code max.request.size=1000000}, no compression, and a delivery timeout of at least 60 s. Consumers get
- * {@code request.timeout.ms=60000}. For MSK with IAM, which limits new connections per second, the reconnect backoff is 1 to 2 s. For MSK
- * Serverless (a bootstrap host with {@code kafka-serverless}), Streams does not set {@code topic.min.insync.replicas}. The caller's own
- * settings override these values.
+ * {@code connections.max.idle.ms} and {@code metadata.max.age.ms} are 180000. Event Hubs producers also get
+ * {@code request.timeout.ms=30000}, {@code max.request.size=1000000}, no compression, and a delivery timeout of at least 60 s. Event Hubs
+ * consumers also get {@code request.timeout.ms=60000}. For MSK with IAM, which limits new connections per second, the reconnect backoff is
+ * 1 to 2 s. For MSK Serverless (a bootstrap host with {@code kafka-serverless}), Streams does not set {@code topic.min.insync.replicas}.
+ * The caller's own settings override these values.
  *
  * <p>Event Hubs is recognised by a bootstrap host in one of Azure's {@code servicebus} domains, and IAM is recognised by the mechanism
  * {@code AWS_MSK_IAM} or its callback handler.
@@ -219,8 +219,9 @@ public final class ClientConfig {
         }
 
         /**
-         * Sets the cluster. A consumer then uses {@code group.protocol=consumer} if the brokers have finalized {@code group.version}, and
-         * the cluster is audited too. If not set, a consumer uses {@code group.protocol=classic}, and only the client is audited.
+         * Sets the observed state of the cluster, so that the audit covers the cluster too. A consumer then uses
+         * {@code group.protocol=consumer} if the brokers have finalized {@code group.version}. If no state is set, a consumer uses
+         * {@code group.protocol=classic}, and only the client is audited.
          *
          * @param state the cluster as it was observed
          * @return this builder

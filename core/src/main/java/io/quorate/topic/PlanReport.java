@@ -35,7 +35,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
         UNKNOWN,
         /** The difference was fixed. */
         DONE,
-        /** The fix failed, its outcome is unknown, or brokers would reject it. */
+        /** The fix failed, has an unknown outcome, or would be rejected by the brokers. */
         FAILED
     }
 
@@ -92,8 +92,8 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     /**
      * Returns the exit code for a pipeline, following {@code terraform plan -detailed-exitcode}.
      *
-     * @return 0 if everything is as declared; 2 if something differs, even if no fix is planned; 1 if something could not be read, has
-     *     failed, or would be rejected by brokers
+     * @return 0 if everything is as declared; 1 if something could not be read, has failed, or would be rejected by brokers; otherwise 2,
+     *     which means that something differs, whether or not a fix is planned
      */
     public int exitCode() {
         if (count(Status.UNKNOWN) + count(Status.FAILED) > 0) {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
- * Every difference between the topics of a cluster and their declarations.
+ * A report of every difference between the topics of a cluster and their declarations. Each difference is called a <i>drift</i>.
  *
  * <pre>{@code
  * TopicReport report = quorate.topics().observe(policies);
@@ -72,7 +72,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     }
 
     /**
-     * Checks whether a drift requires more replicas than there are online brokers.
+     * Checks whether fixing a drift would require more replicas than there are online brokers.
      *
      * @param drift one of {@link #drifts()}
      * @return the problem and its remedy; empty if there are enough brokers
@@ -105,8 +105,8 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     }
 
     /**
-     * Plans the changes that the mode and the consents allow. Changes nothing, and never plans to delete or recreate a
-     * topic. {@code TopicReconciler.plan} also omits steps that brokers would reject.
+     * Plans the changes that the mode and the accepted risks allow. Changes nothing, and never plans to delete or recreate a topic. To omit
+     * the steps that brokers would reject, use {@code TopicReconciler.plan} instead.
      *
      * @param mode the allowed changes
      * @param consents the accepted risks, by topic; they take effect only in modes {@link Mode#RECONCILE} and {@link Mode#REASSIGN}

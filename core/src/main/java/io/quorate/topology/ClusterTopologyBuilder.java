@@ -198,7 +198,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds dedicated controllers. By default, only combined nodes are controllers.
+     * Adds dedicated controllers. By default, there are none, so only the {@linkplain #combined combined nodes} act as controllers.
      *
      * @param nodeIds their ids
      * @return this builder
@@ -211,7 +211,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds dedicated brokers. By default, only combined nodes are brokers.
+     * Adds dedicated brokers. By default, there are none, so only the {@linkplain #combined combined nodes} act as brokers.
      *
      * @param nodeIds their ids
      * @return this builder
@@ -225,8 +225,8 @@ public final class ClusterTopologyBuilder {
 
     /**
      * Assigns the nodes added so far to racks, round-robin, separately for controllers, brokers and combined nodes. By default, each node
-     * keeps its own rack. When you {@linkplain ClusterTopology#changeFrom change an existing cluster}, the nodes that stay in the cluster
-     * keep their current racks.
+     * keeps the rack that it was declared with. When you {@linkplain ClusterTopology#changeFrom change an existing cluster}, the nodes that
+     * stay in the cluster keep their current racks.
      *
      * @param racks the racks
      * @return this builder
@@ -253,8 +253,8 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Sets the default durability of topics. If not set, the replication factor is 3 (or the number of brokers, if lower),
-     * and all replicas but one must be in sync.
+     * Sets the default durability of topics. If not set, the replication factor is 3 (or the number of brokers, if lower), and all replicas
+     * but one must be in sync for a write with {@code acks=all} to succeed.
      *
      * @param defaults the defaults
      * @return this builder

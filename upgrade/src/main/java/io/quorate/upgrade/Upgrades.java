@@ -120,8 +120,8 @@ public final class Upgrades {
     }
 
     /**
-     * Sets how long the first node of each role runs before the others are restarted. The default depends on the kind of change; see
-     * {@link RollingUpgradeCoordinator.Builder#canarySoak}.
+     * Sets how long to wait after restarting the first node of each role, before restarting the other nodes. The default depends on the
+     * kind of change; see {@link RollingUpgradeCoordinator.Builder#canarySoak}.
      *
      * @param value zero or a positive duration
      * @return a copy with this setting
@@ -212,7 +212,7 @@ public final class Upgrades {
     }
 
     /**
-     * Starts or resumes the finalization, which raises feature levels and may be irreversible. Every node must run the new release.
+     * Starts or resumes the finalization, which raises feature levels and may be irreversible. Every node must already run the new release.
      *
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
@@ -247,8 +247,8 @@ public final class Upgrades {
 
     /**
      * Resumes the unfinished run in the journal, whether it was begun by {@link #start}, {@link #finalizeUpgrade} or {@link #rollBack}. The
-     * run uses the plan that is stored in the journal. This method also resumes a run that was blocked or aborted, so a standby process
-     * should check {@link #status()} first. This method never begins a new finalization.
+     * run uses the plan that is stored in the journal. This method also resumes a run that was blocked or aborted. To avoid resuming such a
+     * run, a standby process should check {@link #status()} first. This method never begins a new finalization.
      *
      * @param secrets the secrets of the plan's config changes, which the journal does not store
      * @return the run, with the same id; empty if there is none

@@ -15,18 +15,22 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether clients can cut over from a source cluster to its mirror. It makes no requests: read both clusters first, with
- * {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that it needs could not be read.
+ * Decides whether clients can cut over from a source cluster to its mirror. The check sends no requests to Kafka, so you must first read
+ * both clusters with {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that it needs
+ * could not be read.
  *
  * <p>Group positions are compared by record timestamp, so timestamps in a partition must not go backwards by more than the
  * {@linkplain Builder#repeatBudget repeat budget}. Record counts are also compared where possible. Immutable and thread-safe.
  */
 public final class CutoverCheck {
-    /** The topic configs ignored by default. Either MirrorMaker 2 does not replicate them, or a migration changes them on purpose. */
+    /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */
     public static final Set<String> MAY_DIFFER = Set.of(
             "min.insync.replicas", "leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
-    /** The topic configs compared even if inherited from the broker, because they determine which records are accepted and retained. */
+    /**
+     * The topic configs that are compared even if a topic inherits them from the broker. These configs determine which records are accepted
+     * and retained.
+     */
     public static final Set<String> COMPARED_CONFIGS = Set.of(
             "cleanup.policy",
             "compression.type",
@@ -119,7 +123,7 @@ public final class CutoverCheck {
         }
 
         /**
-         * Selects the source topics to migrate. Default: all except the internal topics of Kafka and MirrorMaker.
+         * Selects the source topics to migrate. The default is all topics except the internal topics of Kafka and MirrorMaker.
          *
          * @param which selects topics by their name at the source
          * @return this builder
@@ -130,7 +134,7 @@ public final class CutoverCheck {
         }
 
         /**
-         * Selects the source groups to migrate. Default: all with committed offsets in the selected topics.
+         * Selects the source groups to migrate. The default is all groups with committed offsets in the selected topics.
          *
          * @param which selects groups by their id
          * @return this builder
@@ -187,8 +191,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets how far behind its source position a group may resume on the target, measured by record timestamps. The group reads the
-         * records between the two positions twice. The default is 1 minute.
+         * Sets how far behind its source position a group may resume on the target, measured by record timestamps. After the cutover, the
+         * group rereads the records between the two positions. The default is 1 minute.
          *
          * @param most the maximum duration; must be positive
          * @return this builder
@@ -212,8 +216,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Accepts that a rule cannot be verified, for example {@link CutoverRule#ACLS_EQUAL} if neither cluster has an authorizer. An
-         * observed violation still fails the rule. By default, an unverified rule blocks the cutover.
+         * Allows the cutover even if the given rule cannot be verified, for example {@link CutoverRule#ACLS_EQUAL} if neither cluster has
+         * an authorizer. An observed violation still fails the rule. By default, an unverified rule blocks the cutover.
          *
          * @param rule the rule
          * @param reason why that is acceptable; the report prints it

@@ -110,7 +110,8 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * A broker is fenced or no longer registered. Reported immediately, as the controller has already waited for the session timeout.
+     * A broker is fenced or no longer registered. This event is reported without waiting for a second poll, because the controller has
+     * already waited for the broker's session timeout.
      *
      * @param at when the change was detected
      * @param nodeId the broker id
@@ -123,7 +124,7 @@ public sealed interface HealthEvent {
     }
 
     /**
-     * A broker came online, again or for the first time. Reported after two consecutive polls show it online.
+     * A broker came back online, or a new broker joined. Reported after two consecutive polls show it online.
      *
      * @param at when the change was detected
      * @param nodeId the broker id

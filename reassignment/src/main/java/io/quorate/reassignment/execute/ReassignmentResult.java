@@ -25,7 +25,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param outcome how the run ended
  * @param progress the final progress of the moves between brokers. The number of moves between log dirs is in {@link #facts()}
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
- * @param facts observations of the cluster after the run, and warnings such as a throttle or cordon change that a broker has not confirmed
+ * @param facts observations of the cluster after the run, and warnings, for example that a broker has not confirmed a change to a throttle
+ *     or cordon
  * @param owed the cleanup that is pending, such as a throttle on a broker that is down. The next run with the same journal does this
  *     cleanup, even if it executes another plan
  * @param failure why the run failed or did not finish
@@ -49,8 +50,8 @@ public record ReassignmentResult(
         /** The run finished, but the goal is not met. None of the run's moves is in flight. */
         INCOMPLETE,
         /**
-         * The run was cancelled: every partition that it changed has its original replicas, in their original order. Completed moves of
-         * other plans are not rolled back.
+         * The run was cancelled: every partition that it changed has its original replicas, in their original order. Moves that were
+         * completed by runs of other plans are not rolled back.
          */
         CANCELLED,
         /** After {@link ReassignmentExecution#drainAndStop()}, the run finished the moves in flight and started no others. */
@@ -121,8 +122,8 @@ public record ReassignmentResult(
      * {@linkplain #pendingCleanup() pending}. To throw in those cases too, use {@link #requireSuccess()}.
      *
      * @return this result
-     * @throws KafkaOperationException the {@link #failure()} of a {@code FAILED} run; otherwise an exception with {@link #describe()} as
-     *     its message
+     * @throws KafkaOperationException if the outcome is {@code FAILED} or {@code INCOMPLETE}. For a failed run, the exception is its
+     *     {@link #failure()}. Otherwise, the exception has {@link #describe()} as its message
      */
     @Override
     @CanIgnoreReturnValue

@@ -5,12 +5,13 @@ import java.util.List;
 
 /**
  * The number of replicas and bytes that a plan moves, with a lower bound for each. No plan that achieves the same balance can move less
- * than the lower bound. Even the best plan may have to move more.
+ * than the lower bound. The bound is not always attainable, so even an optimal plan may exceed it.
  *
- * <p>The request's {@link PlacementStrategy} defines what "the same balance" means. By default, another plan must be as even as this plan
- * in both the spread of each topic and the brokers' replica counts. For the lower bound on bytes, the brokers' disk usage must also be as
- * even. With {@link PlacementStrategy#TOTALS_ONLY}, only each broker's total over all topics is compared. If these totals are replica
- * counts rather than bytes, the number of moves equals the lower bound, unless the plan has a warning that says otherwise.
+ * <p>The request's {@link PlacementStrategy} defines what "the same balance" means. By default, another plan achieves the same balance if
+ * it distributes both the replicas of each topic and the total number of replicas over the brokers as evenly as this plan does. The lower
+ * bound on bytes applies only to plans that also distribute disk usage as evenly as this plan does. With
+ * {@link PlacementStrategy#TOTALS_ONLY}, only each broker's total over all topics is compared. If the request uses that strategy to balance
+ * replica counts rather than bytes, the number of moves equals the lower bound, unless the plan has a warning that says otherwise.
  *
  * @param moves the number of replicas that are copied to another broker. With {@link ReassignmentGoal.EvenLogDirs}, this is the number of
  *     replicas that are copied to another log dir. A change of replica order is not counted
@@ -31,8 +32,9 @@ public record MovementBound(
         /** Brokers hold less than the balance requires: the deficit must move to them. */
         UNDERFLOW,
         /**
-         * The bound adds up the brokers' surplus or missing replicas separately for each rack or topic. Racks are used if the
-         * {@link RackRule} determines each rack's replica count. Topics are used if the plan spreads each topic over the brokers.
+         * The bound adds up the brokers' surplus or missing replicas separately for each rack or topic. They are counted per rack if the
+         * {@link RackRule} determines each rack's replica count. They are counted per topic if the plan spreads each topic over the
+         * brokers.
          */
         POOLS,
         /** Replica placement was solved as a network flow problem. The bound is the exact optimum, as the dual solution proves. */

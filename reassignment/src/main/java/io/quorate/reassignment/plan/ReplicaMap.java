@@ -90,10 +90,10 @@ public final class ReplicaMap {
     }
 
     /**
-     * Converts an observed cluster state into a map for the planner. A fenced broker counts as offline. A broker receives no replicas if
-     * all its log dirs are cordoned or have failed, or if the request for its log dirs failed. A partition that is being reassigned is
-     * recorded with its target replicas. {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks whether the state
-     * suffices for a request.
+     * Converts an observed cluster state into a map for the planner. A fenced broker counts as offline. The planner assigns no new replicas
+     * to a broker if all the broker's log dirs are cordoned or have failed, or if the request for its log dirs failed. A partition that is
+     * being reassigned is recorded with its target replicas. {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest)} checks
+     * whether the state has the data that a request needs.
      *
      * @param state the observed state
      * @return the map

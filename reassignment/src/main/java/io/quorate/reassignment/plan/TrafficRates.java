@@ -92,7 +92,7 @@ public final class TrafficRates {
     /**
      * Adds up the rates for each broker.
      *
-     * @param cluster a placement, such as {@link ReplicaMap#of} or {@link ReassignmentPlan#after()}
+     * @param cluster the placement of the replicas, such as the result of {@link ReplicaMap#of} or {@link ReassignmentPlan#after()}
      * @return one entry for each of {@link ReplicaMap#brokers()}, in that order
      */
     public List<BrokerTraffic> byBroker(ReplicaMap cluster) {

@@ -87,8 +87,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * The run is delayed because moves cannot be started, no progress is being made, or producers write faster than a replica is copied.
-     * The event is sent when the reasons change, and every minute while a new replica falls behind.
+     * The run is delayed. This happens if moves cannot be started, if no progress is being made, or if producers write faster than a
+     * replica is copied. The event is sent when the reasons change, and every minute while a new replica falls behind.
      *
      * @param reasons a sentence for each reason; empty when the run is no longer held up
      */
@@ -127,7 +127,7 @@ public sealed interface ReassignmentEvent {
     /**
      * A move was redirected to a different broker than planned.
      *
-     * @param move the new move, starting from the original replicas
+     * @param move the new move, from the partition's original replicas to the new target replicas
      * @param instead the target replicas that were planned before the redirection
      */
     record Redirected(PartitionMove move, List<Integer> instead) implements ReassignmentEvent {
@@ -159,7 +159,7 @@ public sealed interface ReassignmentEvent {
 
     /**
      * A reassignment can never complete, because the same broker is being both added and removed. This happens on Kafka 4.3 if a client
-     * submits the original replicas instead of cancelling a reassignment.
+     * tries to undo a reassignment by reassigning the partition to its original replicas, instead of cancelling it.
      *
      * @param partition the partition
      * @param mine {@code true} if the partition belongs to this plan. The run then cancels the reassignment and starts it again

@@ -25,15 +25,16 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * A lease is a replication throttle that is set for the duration of a reassignment. The original throttle configs are written to a journal
  * before the first change, and restored at the end. Configs that had a value get that value back, and configs that were unset are deleted.
- * Changes that other clients make in the meantime to the entries of a throttled replica list, such as
- * {@code leader.replication.throttled.replicas}, are kept.
+ * In the meantime, other clients may change the entries of a throttled replica list, such as {@code leader.replication.throttled.replicas}.
+ * The lease preserves their changes.
  *
- * <p>Only configs of the topics and brokers themselves are changed. A default for the whole cluster (broker {@code ""}) stays as it is. The
+ * <p>The lease changes only per-topic and per-broker configs. A default for the whole cluster (broker {@code ""}) stays as it is. The
  * lease's rate on a broker overrides this default until the lease is released.
  *
- * <p>The controller adds and removes individual entries of a throttled replica list, so entries that other clients add at the same time are
- * kept. There are two exceptions. A list that changes to or from {@code *} is written as a whole. A list that was originally unset is
- * deleted at the end. In these two cases, entries that another client adds between the lease's last read and its write are lost.
+ * <p>The lease asks the controller to add or remove individual entries of a throttled replica list, instead of overwriting the list. This
+ * preserves the entries that other clients add at the same time. There are two exceptions. A list that changes to or from {@code *} is
+ * written as a whole. A list that was originally unset is deleted at the end. In these two cases, entries that another client adds between
+ * the lease's last read and its write are lost.
  *
  * <p>Thread-safe. Calls run one at a time, and block while they wait for the cluster. This class is internal; it is public only because
  * another Quorate package uses it.
@@ -92,9 +93,9 @@ public final class ThrottleLease {
     }
 
     /**
-     * Updates the throttle for these moves. The method adds their replicas to the throttled replica lists, and removes the entries that the
-     * lease added for other moves. It sets the rate on the brokers involved, and reapplies any value that another client has reverted. Call
-     * this method before submitting moves, and at each poll.
+     * Updates the throttle for the given moves. The method adds their replicas to the throttled replica lists, and removes the entries that
+     * the lease added for other moves. It sets the rate on the brokers involved, and reapplies any value that another client has reverted.
+     * Call this method before submitting moves, and at each poll.
      *
      * @param moves all moves that are in flight or about to be submitted
      * @param onlineBrokers the brokers that are alive; other brokers are skipped, and get their rate when they are back
@@ -301,8 +302,8 @@ public final class ThrottleLease {
         }
 
         /**
-         * Sets the lowest rate that the lease accepts. A replica never catches up if the throttle rate is lower than the write rate
-         * multiplied by the replication factor.
+         * Sets the lowest rate that the lease accepts. A replica never catches up if the throttle rate is lower than the producers' write
+         * rate multiplied by the replication factor.
          *
          * @param rate the lowest rate; the default is 1 MB/s
          * @return this builder

@@ -84,7 +84,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that the group's committed offsets never moved backwards.
+     * Verifies that the committed offsets of the workload's consumer group never moved backwards.
      *
      * @return this
      */
@@ -156,7 +156,8 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that the group never waited longer than the given time for the next record of a partition while the load was running.
+     * Verifies that the workload's consumer group never waited longer than the given time for the next record of a partition while the load
+     * was running.
      *
      * @param longest the maximum gap
      * @return this

@@ -124,8 +124,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Submits items with any call, such as an HTTP request. The call must throw unless the item was accepted. Each item has a key, and the
-     * check makes the calls from one thread per key. For a call that returns a future, use {@link #inputAsync}.
+     * Submits items with a call that you provide, such as an HTTP request. The call must throw unless the item was accepted. Each item has
+     * a key, and the check makes the calls from one thread per key. For a call that returns a future, use {@link #inputAsync}.
      *
      * @param input the call
      * @return this
@@ -148,8 +148,9 @@ public final class DeliveryCheck {
      * flight. In all other cases, an item is submitted only after the previous item with the same key has completed.
      *
      * <p>If the input sends from a thread pool, the pool itself can reorder items that are in flight together. Before the first fault, the
-     * check reports such items as reordered only if one overtakes another by more than 250 ms. From the first fault on, the check ignores
-     * their order, because any thread pool can reorder its sends during a fault.
+     * check tolerates small delays: it reports such an item as reordered only if its record was created more than 250 ms after the record
+     * of a later item with the same key. From the first fault on, the check ignores the order of such items, because any thread pool can
+     * reorder its sends during a fault.
      *
      * @param input the call, which is made from one thread per key
      * @return this
@@ -200,8 +201,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Reads the output with any callback, such as a SQL query. The callback is called about ten times a second by one thread, and may fail
-     * during faults.
+     * Reads the output with a callback that you provide, such as a SQL query. The callback is called about ten times a second by one
+     * thread, and may fail during faults.
      *
      * @param ids returns the ids of all items in the output, as numbers or strings, in order of arrival and including duplicates. Ids that
      *     do not belong to an item of this check are ignored
@@ -278,9 +279,11 @@ public final class DeliveryCheck {
      * restarts it. The process is terminated at the end, even if the check fails. The application must store its output outside its own
      * process.
      *
-     * <p>If the application exits by itself after the first fault, the check restarts it. After each exit, the check removes the members of
-     * every consumer group that has appeared since the application first started. Therefore, start any other consumers before the check.
-     * Items that are accepted before or while the application starts must also reach the output.
+     * <p>If the application exits by itself after the first fault, the check restarts it. After each exit, the check removes the
+     * application's consumers from their groups, so that they do not hold their partitions until their sessions expire. The check assumes
+     * that every group that has appeared since the application first started belongs to the application. Therefore, start any other
+     * consumers before you run the check. The input may accept items before the application has finished starting; these items must also
+     * reach the output.
      *
      * @param process the application, not yet started
      * @return this
@@ -299,10 +302,10 @@ public final class DeliveryCheck {
      * <code>${quorate.instance}</code>. If either instance exits, or the new instance joins no group, the check falls back to stopping and
      * starting the application, and the report says so.
      *
-     * <p>The check fails if the output stalls for {@link #timeout} because the rebalance does not end, or because the old instance no
-     * longer reads its partitions. The new instance may stay idle until the old instance has stopped. Instances that share a
-     * {@code group.instance.id} replace each other without a rebalance. In that case, the report states that the handover of partitions was
-     * not tested.
+     * <p>While both instances run, the output can stall because the rebalance does not end, or because the old instance no longer reads its
+     * partitions. If such a stall lasts for {@link #timeout}, the check fails. The new instance may stay idle until the old instance has
+     * stopped. Instances that share a {@code group.instance.id} replace each other without a rebalance. In that case, the report states
+     * that the handover of partitions was not tested.
      *
      * @return this
      */
@@ -313,9 +316,10 @@ public final class DeliveryCheck {
 
     /**
      * Adds an outage of a dependency, such as the application's database. The check stops the dependency and keeps submitting items. It
-     * waits for the application to give up on an item that cannot be processed without the dependency. The timeout for this wait is the
-     * longer of 20 seconds and {@link #faultDuration}. The outage then continues for at least {@link #faultDuration}. If the application
-     * does not resume its work afterwards, the check restarts the application. The dependency is started again even if the check fails.
+     * then waits to see whether the application stops retrying an item that it cannot process. This wait lasts at most 20 seconds or
+     * {@link #faultDuration}, whichever is longer. Whether or not the application is still retrying, the outage then continues for at least
+     * {@link #faultDuration}. If the application does not resume its work afterwards, the check restarts the application. The dependency is
+     * started again even if the check fails.
      *
      * @param name the name of the dependency in the report
      * @param stopHook makes the dependency unavailable
@@ -335,8 +339,8 @@ public final class DeliveryCheck {
 
     /**
      * Lets the check restart the application, for {@link DeliveryFault#RESTART_APPLICATION} and {@link DeliveryFault#LOST_COMMIT}. Unlike a
-     * crash, these hooks preserve in-memory state such as buffers and caches. The check then cannot show that the application survives a
-     * crash, so {@link DeliveryReport#assertConclusive} fails. Prefer {@link #application}.
+     * crash, a restart through these hooks preserves in-memory state such as buffers and caches. The check then cannot show that the
+     * application survives a crash, so {@link DeliveryReport#assertConclusive} fails. Prefer {@link #application}.
      *
      * <p>If the input reports offsets, as {@link #inputTopic} does, the report says whether the application committed offsets before their
      * items reached the output. Such a commit is a bug, unless the application has stored the items, for example in an outbox.
@@ -425,9 +429,9 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long a fault lasts. The default is 4 seconds. This setting determines how long a broker stays frozen, how long topics stay
-     * below min ISR, and how long topics reject records. It also determines how long an application or dependency stays down after a hook
-     * has stopped it, and how long your own faults stay active.
+     * Sets how long a fault lasts. The default is 4 seconds. This setting determines how long a broker stays frozen, how long ISRs stay
+     * below {@code min.insync.replicas}, and how long topics reject records. It also determines how long an application or dependency stays
+     * down after a hook has stopped it, and how long your own faults stay active.
      *
      * @param duration a positive duration
      * @return this
@@ -439,13 +443,13 @@ public final class DeliveryCheck {
 
     /**
      * Sets how long the application may take to resume delivering items after a fault or a rebalance, and how long the check waits for
-     * missing items after the last input. The timeout should exceed the application's longest retry delay. The default is 90 seconds.
-     * Without {@link #application}, the default wait for the first items is 30 seconds.
+     * missing items after the last input. The timeout should exceed the application's longest retry delay. The default is 90 seconds. If
+     * {@link #application} is not set, the first items must by default reach the output within 30 seconds.
      *
      * <p>After some faults, the check restarts an application that has stopped delivering items. After failed sends, the check waits 8
      * seconds before the restart. After {@link DeliveryFault#BELOW_MIN_ISR} or a redeployment, the check waits for the full timeout, so
      * that the application can retry. After the outage of a dependency, the check waits 8 seconds if the run includes faults that crash the
-     * application, and otherwise for the full timeout. In each case, the wait is only 8 seconds if a consumer has left its group.
+     * application, and otherwise for the full timeout. If a consumer has left its group, the check waits 8 seconds in all of these cases.
      *
      * @param duration a positive duration
      * @return this

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restarts all or selected nodes one at a time, with the active controller last. Before and after each restart, it waits until the cluster
- * has {@linkplain Recovery recovered}.
+ * Restarts all or selected nodes one at a time, with the active controller last. Before and after each restart, {@link #run()} waits until
+ * the cluster has {@linkplain Recovery recovered}.
  */
 public final class RollingRestart {
     private final TestCluster cluster;
@@ -35,7 +35,7 @@ public final class RollingRestart {
      * A node that was restarted.
      *
      * @param nodeId its id
-     * @param stop the time from the signal until the process exited
+     * @param stop the time from the shutdown signal until the process exited
      * @param start the time from the start of the process until the node rejoined
      * @param recovery the time from rejoining until the cluster recovered
      */

@@ -4,13 +4,13 @@ package io.quorate.testkit.security;
 import java.util.Optional;
 
 /**
- * How a test cluster encrypts and authenticates. Certificates, users and passwords are generated for each cluster.
+ * The encryption and authentication settings of a test cluster. Certificates, users and passwords are generated for each cluster.
  *
  * <pre>{@code
  * TestCluster.builder().security(Security.saslScram().overTls().withAuthorizer())
  * }</pre>
  *
- * <p>Nodes authenticate each other as the super user, on every listener.
+ * <p>When a node connects to another node, on any listener, it authenticates as the super user.
  */
 public final class Security {
     private enum Authentication {

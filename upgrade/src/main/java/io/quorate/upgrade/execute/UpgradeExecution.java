@@ -62,8 +62,8 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Lets the run continue if it is waiting for approval after restarting the first node with a given role, such as the first broker.
-     * Returns immediately. If the run is not waiting yet, the approval applies to its next wait.
+     * Lets the run continue if it is waiting for approval after restarting the first node of a role, such as the first broker. Returns
+     * immediately. If the run is not waiting yet, the approval applies to its next wait.
      */
     public void approve() {
         control.approve();
@@ -104,8 +104,8 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Stops executing an unfinished run without completing the restarts in progress, so nodes may be left down. Starting the same plan
-     * again with the same journal starts those nodes and resumes the run. Does nothing if the run has ended.
+     * Stops executing an unfinished run without completing the restarts in progress, so nodes may be left down. If you start the same plan
+     * again with the same journal, the run brings those nodes back up and resumes. Does nothing if the run has ended.
      *
      * <p>This method waits until the run has finished its current call to Kafka or to the
      * {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, and has released ownership of the journal. After 2 minutes, it logs a warning

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Migrates a running cluster from ZooKeeper to KRaft (KIP-866), with the safety checks, journal and fencing of a {@link
- * RollingUpgradeCoordinator}.
+ * Migrates a running cluster from ZooKeeper to KRaft (KIP-866). The migration uses the safety checks and the journal of a
+ * {@link RollingUpgradeCoordinator}, including the fencing that keeps two processes from running it at once.
  *
  * <ol>
  *   <li>{@link #plan} observes the cluster, and changes nothing.
@@ -43,7 +43,7 @@ import org.apache.kafka.clients.admin.Admin;
  * <li>{@link #rollBack} returns to ZooKeeper from any phase before finalization.
  * </ol>
  *
- * <p>{@link #upgradeAndFinalize} runs all steps, including the upgrades before and after the migration, in one call.
+ * <p>{@link #upgradeAndFinalize} runs the first three steps, and the upgrades before and after the migration, in one call.
  *
  * <p>Each step is chosen from the state that the nodes report. You can therefore continue a migration that was started with another tool.
  * After a crash, repeat the same call to resume the migration. If ZooKeeper or the controllers belong to another cluster, the run ends as
@@ -88,7 +88,7 @@ public final class ZooKeeperMigration {
     /**
      * Observes the cluster, and plans the migration for the request that this instance was created with. Changes nothing.
      *
-     * @return the plan; if it must not be started, {@link MigrationPlan#describe()} says why
+     * @return the plan; if it cannot be started, {@link MigrationPlan#describe()} says why
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -126,7 +126,7 @@ public final class ZooKeeperMigration {
     /**
      * Starts or resumes the rollback to ZooKeeper. The rollback applies to the brokers that are currently in the cluster. It removes the
      * KRaft controllers, so a later migration begins from scratch. If the quorum is down, its controllers are started first. If you request
-     * an abort or a pause while the cluster has no controller, the request takes effect once there is a controller again.
+     * an abort or a pause while the cluster has no active controller, the request takes effect once a controller is active again.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
@@ -154,9 +154,9 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Upgrades a ZooKeeper cluster to Kafka 4 in three parts: an upgrade to 3.9.2, the migration to KRaft, and an upgrade to the target.
-     * Each part is finalized, and cannot be rolled back afterwards. This call blocks. After a crash at any point, repeat the call to
-     * continue.
+     * Upgrades a ZooKeeper-based cluster to Kafka 4 in three parts: an upgrade to 3.9.2, the migration to KRaft, and an upgrade to the
+     * target. Each part is finalized, and cannot be rolled back afterwards. This call blocks. After a crash at any point, repeat the call
+     * to continue.
      *
      * <pre>{@code
      * migration.upgradeAndFinalize(KafkaVersion.of("4.4.0"), way -> true, Duration.ofHours(6))

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * The steps of an upgrade or a rolling restart, and whether they can be started. Immutable; planning changes nothing in the cluster.
  *
  * <p>A plan consists of {@linkplain Roll rolls}. Each roll is one rolling restart, and is divided into {@linkplain Wave waves} of nodes
- * that restart together. Nodes are grouped by {@linkplain NodeRole role}. These groups always restart in the planned order, but the order
- * of the nodes within a group may change. Before every stop, the run decides again which brokers restart together. The run also checks
- * which controller is active, because that controller restarts last.
+ * that restart together. A roll restarts the nodes one {@linkplain NodeRole role} at a time. The roles always follow the planned order, but
+ * the order of the nodes that share a role may change. Before every stop, the run decides again which brokers restart together. The run
+ * also checks which controller is active, because that controller restarts last.
  */
 public final class UpgradePlan implements Plan {
     private final String clusterId;
@@ -138,12 +138,12 @@ public final class UpgradePlan implements Plan {
         return rounds;
     }
 
-    /** {@return the rollback that applies during or after the first roll, before anything is finalized} */
+    /** {@return how to roll back during or after the first roll, as long as nothing has been finalized} */
     public Rollback rollbackBeforeFinalization() {
         return rollbackBefore;
     }
 
-    /** {@return the rollback that applies after finalization, or why there is none} */
+    /** {@return how to roll back after finalization, or why that is not possible} */
     public Rollback rollbackAfterFinalization() {
         return rollbackAfter;
     }
@@ -292,8 +292,8 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * Returns the old values of the settings that this plan changes in the brokers' properties files. Only values that the brokers reported
-     * are included.
+     * Returns the settings that this plan changes in the brokers' properties files, with their values before the change. Only values that
+     * the brokers reported are included.
      *
      * @return the values, keyed by {@code NODE_ID/KEY}; the value is the string {@code "not set"} if the file lacks the key
      */
@@ -306,8 +306,8 @@ public final class UpgradePlan implements Plan {
      *
      * <p>A <i>pin</i> is a dynamic {@code log.retention.ms} or {@code log.roll.ms} config whose value equals the duration that is
      * configured in a broker's properties file. Dynamic configs override the file, so when the run changes the duration in the file, it
-     * changes the pin too. Brokers that share a cluster-wide pin may end up with different durations in their files. In that case, the run
-     * sets a per-broker pin on each changed broker.
+     * changes the pin too. A cluster-wide pin can hold only one duration. If the plan gives different durations to the brokers that share
+     * such a pin, the run sets a per-broker pin on each changed broker.
      *
      * <p>The map is empty for a plan that was saved by an earlier Quorate release.
      *
@@ -319,7 +319,7 @@ public final class UpgradePlan implements Plan {
 
     /**
      * {@return a copy of this plan with the given {@link #previousSettings()}} A plan from {@code Upgrades.plan} already has these values.
-     * @param settings the values
+     * @param settings the values before the change, in the format of {@link #previousSettings()}
      */
     @CheckReturnValue
     public UpgradePlan startingFrom(Map<String, String> settings) {

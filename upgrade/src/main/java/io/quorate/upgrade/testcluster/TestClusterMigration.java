@@ -38,8 +38,8 @@ import org.apache.kafka.common.config.types.Password;
  * Rehearses a {@link ZooKeeperMigration} on a {@link TestCluster} whose brokers run Kafka 3.9 with ZooKeeper. This class supplies the
  * {@link MigrationRequest}, controllers that run Kafka 3.9.2, an admin client for those controllers, and the ZooKeeper shell.
  *
- * <p>Pass {@link #plan()} to the migration that {@link #using(Upgrades)} returns. Create only one instance for a cluster. Not
- * thread-safe.
+ * <p>Get the migration from {@link #using(Upgrades)}, and start it with the plan from {@link #plan()}. Create only one instance of this
+ * class for each cluster. Not thread-safe.
  */
 public final class TestClusterMigration {
     private static final int FIRST = 101;
@@ -59,7 +59,7 @@ public final class TestClusterMigration {
      * Adds controllers to the cluster, without starting them. Their ids start at 101.
      *
      * @param cluster a cluster with ZooKeeper
-     * @param lifecycle stops and starts its nodes, usually a {@link TestClusterLifecycle}
+     * @param lifecycle stops and starts the cluster's nodes, usually a {@link TestClusterLifecycle}
      * @param controllers the number of controllers. With fewer than three, the plan allows the quorum to be unavailable while a controller
      *     restarts
      * @throws IllegalArgumentException if the cluster has no ZooKeeper, or {@code controllers} is less than 1

@@ -10,7 +10,7 @@ public enum MigrationPhase {
             1,
             "controllers are running and waiting for the brokers",
             "Stop the controllers and wipe their storage. No broker restarts."),
-    /** Some brokers are in migration mode. The metadata is copied once every broker is in migration mode. */
+    /** Some brokers have enabled {@code zookeeper.metadata.migration.enable}. The metadata is copied once all brokers have done so. */
     ENTERING(
             2,
             "some brokers have restarted with zookeeper.metadata.migration.enable",
@@ -27,7 +27,7 @@ public enum MigrationPhase {
             "some brokers run in KRaft mode",
             "KRaft brokers restart in migration mode, then the rollback"
                     + " continues as in phase 3: up to two restarts per broker."),
-    /** No broker uses ZooKeeper, and the controllers still write to it. This is the last phase that can be rolled back. */
+    /** No broker uses ZooKeeper, but the controllers still write to it. This is the last phase that can be rolled back. */
     DUAL_WRITE(
             5,
             "every broker runs in KRaft mode, and metadata is still written to ZooKeeper",
