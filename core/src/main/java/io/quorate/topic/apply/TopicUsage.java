@@ -110,7 +110,8 @@ public final class TopicUsage {
          * Adds a Kafka Streams application.
          *
          * @param applicationId its {@code application.id}
-         * @param replicationFactor its {@code replication.factor}, or -1 (the Streams default) to use the cluster's default replication factor
+         * @param replicationFactor its {@code replication.factor}, or -1 (the Streams default) to use the cluster's default replication
+         *     factor
          * @return this builder
          */
         public Builder streams(String applicationId, int replicationFactor) {
