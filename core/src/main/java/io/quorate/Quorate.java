@@ -281,8 +281,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return the API for reconciling a full cluster policy: topics, ACLs, quotas and users} Before you remove ACLs, pass the principal
-     * that the client logs in as to {@link PolicyReconciler#as}. {@code plan} shows the changes, and {@code apply} makes them.
+     * {@return the API for reconciling a full cluster policy: topics, ACLs, quotas and users} Before you remove ACLs, call
+     * {@link PolicyReconciler#as} with your client's own principal. {@code plan} shows the changes, and {@code apply} makes them.
      */
     public PolicyReconciler policy() {
         return PolicyReconciler.of(topics(), AccessReconciler.using(admin, callTimeout, time));

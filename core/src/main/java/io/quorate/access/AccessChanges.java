@@ -40,7 +40,7 @@ import org.apache.kafka.common.acl.AclBinding;
  *       that the DENY restricts must be removed first. If such an ALLOW is on a resource that the policy does not
  *       {@linkplain io.quorate.topic.Ownership own}, the DENY is not removed, and is reported as undeclared. If you want the DENY, declare
  *       it in the policy. Otherwise, declare an ALLOW for the access that it denies, so that the DENY can be removed.
- *   <li>If {@code allow.everyone.if.no.acl.found} is enabled or cannot be read, a resource without ACLs may be open to everyone. The last
+ *   <li>If {@code allow.everyone.if.no.acl.found} is set or cannot be read, a resource without ACLs may be open to everyone. The last
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If no ACLs are
  *       declared, the removal needs a consent for the resource.
  * </ul>

@@ -25,7 +25,10 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
     public enum Kind {
         /** A declared ALLOW ACL is missing. */
         MISSING_RIGHT(Risk.SAFE),
-        /** A declared ALLOW ACL is missing on a resource that has no ACLs. Creating the ACL may lock out all other principals. */
+        /**
+         * A declared ALLOW ACL is missing on a resource that has no ACLs and may therefore be open to everyone. Creating the ACL may lock
+         * out all other principals.
+         */
         FIRST_ACL(Risk.AVAILABILITY),
         /** A declared DENY ACL is missing. */
         MISSING_DENIAL(Risk.AVAILABILITY),

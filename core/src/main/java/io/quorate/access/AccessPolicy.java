@@ -67,7 +67,7 @@ public final class AccessPolicy {
         return users;
     }
 
-    /** {@return the resource names and user names that this policy manages exclusively; no other policy may use them} */
+    /** {@return the names of the resources, users and clients that this policy manages exclusively; no other policy may use them} */
     public Ownership owned() {
         return owned;
     }
@@ -181,8 +181,8 @@ public final class AccessPolicy {
         }
 
         /**
-         * Sets the resource names and user names that this policy manages exclusively. Undeclared ACLs and quotas can be removed only if
-         * they apply to one of these names. By default, the policy owns no names.
+         * Sets the names of the resources, users and clients that this policy manages exclusively. Undeclared ACLs and quotas can be
+         * removed only if they apply to one of these names. By default, the policy owns no names.
          *
          * @param names the names
          * @return this builder

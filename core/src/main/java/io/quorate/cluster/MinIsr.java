@@ -79,8 +79,8 @@ public final class MinIsr {
     }
 
     /**
-     * Returns the lowest {@code min.insync.replicas} that may apply to a topic. Whichever broker is the leader, writes with
-     * {@code acks=all} are subject to at least this value.
+     * Returns the lowest {@code min.insync.replicas} that may apply to a topic, whichever broker is the leader. A leader may cap this value
+     * at the number of replicas; see {@link #required}.
      *
      * @param topic the topic's name
      * @return the lowest value that a leader may enforce; empty if the topic's configs were not read

@@ -2,7 +2,7 @@
 package io.quorate.deploy;
 
 /**
- * A deployment file that was generated from a cluster topology. The same topology always produces identical content.
+ * A generated deployment file. The same topology always produces identical content.
  *
  * @param path its path, relative to the output directory
  * @param content its text

@@ -86,10 +86,10 @@ public final class GroupChanges {
     /**
      * Plans a reset. Changes nothing.
      *
-     * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset, unless
-     * the time is {@linkplain ResetRequest.Builder#outOfRange out of range} and the plan is refused. With {@link ResetTarget.Current} or
-     * {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already outside the log. The plan then includes a note
-     * about that offset.
+     * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset.
+     * However, a time that is {@linkplain ResetRequest.Builder#outOfRange out of range} is refused by default. With
+     * {@link ResetTarget.Current} or {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already outside the log. The
+     * plan then includes a note about that offset.
      *
      * <p>If a partition has no committed offset, its skipped offsets are counted from the log start offset.
      *
@@ -98,7 +98,7 @@ public final class GroupChanges {
      *
      * <p>If the principal has {@code DESCRIBE} on the cluster, this method checks whether a DENY ACL hides any topics from the principal.
      * The group's offsets in hidden topics are not reset, and the plan includes a note about those topics. If the cluster has such an ACL
-     * or enables {@code allow.everyone.if.no.acl.found}, the check has to fetch all topics and their ACLs from the brokers, which makes
+     * or sets {@code allow.everyone.if.no.acl.found}, the check has to fetch all topics and their ACLs from the brokers, which makes
      * planning slower. The check is skipped if the request names its topics or partitions.
      *
      * @param request the group and its target offsets

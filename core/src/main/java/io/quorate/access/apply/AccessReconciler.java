@@ -59,8 +59,8 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The caller owns the {@code Admin} and closes it.
  *
  * <p>A declared ACL is created even if an undeclared wildcard ACL covers it. A declared ACL is not reported as missing if an existing ACL
- * for the same principal, host and resource implies its operation. An existing ACL is not reported as undeclared if a declared ACL implies
- * it. For example, {@code READ} implies {@code DESCRIBE}.
+ * for the same principal, host and resource implies its operation, as {@code READ} implies {@code DESCRIBE}. An undeclared ACL for
+ * {@code ALL} operations is treated as a wildcard. An existing ACL is not reported as undeclared if a declared ACL implies it.
  *
  * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. A planned ACL can become the first
  * ACL on such a resource if other ACLs are deleted after planning. The step is then refused as stale, unless you consented to
