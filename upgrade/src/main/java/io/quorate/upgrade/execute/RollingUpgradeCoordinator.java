@@ -331,8 +331,8 @@ public final class RollingUpgradeCoordinator {
         /**
          * Sets how long the first node of each role runs before the others are restarted. By default, a restart or an upgrade to a patch
          * release does not wait. For any other version change, the run waits up to 1 min for records to be written to the restarted node.
-         * If the node was restarted to change the inter-broker protocol or to migrate between ZooKeeper and KRaft, the run waits for the
-         * full minute.
+         * If the node was restarted to change the inter-broker protocol or the message format, or to migrate between ZooKeeper and KRaft,
+         * the run waits for the full minute.
          *
          * @param value zero or a positive duration
          * @return this builder

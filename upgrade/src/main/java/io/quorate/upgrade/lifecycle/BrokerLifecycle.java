@@ -138,7 +138,7 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Checks whether {@link #applyConfig} can apply the given changes without the change for one node affecting any other node. Changes
+     * Checks whether {@link #applyConfig} can apply each node's change exactly as given, and without affecting any other node. Changes
      * nothing.
      *
      * @param changes the change for each node, by node id; the change is empty for a node that must keep its settings
@@ -305,9 +305,9 @@ public interface BrokerLifecycle {
      * @param nodeId the node id
      * @param keys the keys that a run is about to change
      * @return the unresolved values of the given keys. A key is included only if its value refers to a config provider. If a value contains
-     *     other text in addition to a reference, that text could be a secret, so the value is replaced with {@code [hidden]}. If the result
-     *     is unavailable and the node has {@code config.providers}, a rollback restores the whole configuration that {@link #keepSettings}
-     *     saved
+     *     other text in addition to a reference, that text could be a secret, so an implementation may replace the value with
+     *     {@code [hidden]}. If the result is unavailable and the node has {@code config.providers}, a rollback restores the whole
+     *     configuration that {@link #keepSettings} saved
      */
     default Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
         return notAvailable("references to config providers of node " + nodeId);

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
  * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}.
  * Each substituted value must be a single word that is safe to pass to a shell; otherwise the operation fails.
  *
- * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}. If the host
- * has already seen a higher token, the command must exit with 75. Its last output line must then contain the higher token and the id of the
- * run that used it, as {@code runId/token}. Any other exit code is a failure.
+ * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}. A command
+ * that rejects the caller because the host has already seen a higher token must exit with 75. Its last output line must then be
+ * {@code runId/token}, with the values of the run that used the higher token. Any other exit code is a failure.
  *
  * <p>A host may become unreachable between the stop and the start of its node. Quorate assumes that this has happened if a command exits
  * with 255, as {@code ssh} does, or if a command fails while the node's status is unknown. Quorate then waits until the status is known,
@@ -73,7 +73,8 @@ import java.util.stream.Stream;
  *   <li>{@code releases=}: the comma-separated versions that can be installed. The checks before a run use this value.
  * <li>{@code obstacle.VERSION=}: the reason why that version cannot be installed.
  * <li>{@code java=}: the major Java version that the next start will use. If the command cannot determine that version, it can print
- * {@code runningJava=} with the Java version of the running process.
+ * {@code runningJava=} with the Java version of the running process. Quorate reads these two lines only if the status command calls
+ * {@code quorate-node} and no separate command is set for the Java version.
  * <li>{@code storage=empty}: the controller has no metadata log. The rollback of a KRaft migration does not start such a controller.
  * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. See {@link #hostLimits}.
  * <li>{@code warning.NAME=}: a problem that may occur during a restart.

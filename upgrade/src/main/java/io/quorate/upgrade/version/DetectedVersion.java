@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param nodeId the node
  * @param line the minor release, or empty if unknown
- * @param exact the release with its patch number, if the node's host reports it. The Kafka protocol does not expose the patch number
+ * @param exact the release with its patch number, if known. The lifecycle may report the patch number, but the Kafka protocol does not
  * @param evidence how the version was determined, or why it is unknown
  */
 public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<KafkaVersion> exact, String evidence) {
@@ -38,7 +38,7 @@ public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<K
     }
 
     /**
-     * Returns an exact version, which was determined from the node's files.
+     * Returns an exact version, which includes the patch number.
      *
      * @param nodeId the node
      * @param version the release
