@@ -45,8 +45,8 @@ public final class HealthCheck {
     }
 
     /**
-     * Evaluates a cluster without a previous result. Some problems are reported only after they have lasted for some time, for example a
-     * broker that stays fenced. This method cannot detect those problems.
+     * Evaluates a cluster without a previous result. Some problems are reported only after they have lasted for some time, for example the
+     * stale registration of a fenced broker that hosts no replicas. This method cannot detect those problems.
      *
      * @param now the observed cluster state
      * @return the cluster health

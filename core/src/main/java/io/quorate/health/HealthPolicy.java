@@ -238,8 +238,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets the tolerated leader imbalance, as a fraction of all partitions. A partition is imbalanced if its preferred leader is in
-         * sync but is not the current leader. The default is 0.10, which matches the default of
+         * Sets the tolerated leader imbalance, as a fraction of the partitions that have a leader. A partition is imbalanced if its
+         * preferred leader is in sync but is not the current leader. The default is 0.10, which matches the default of
          * {@code leader.imbalance.per.broker.percentage}.
          *
          * @param ratio the fraction, from 0 to 1

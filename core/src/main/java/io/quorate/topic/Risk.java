@@ -6,7 +6,7 @@ package io.quorate.topic;
  * whether you must accept the risk with a {@link TopicConsent}.
  */
 public enum Risk {
-    /** Nothing to fix: the config is not set on the topic, but the broker default equals the declared value. */
+    /** Nothing to fix. For example, a config is not set on the topic, but the broker default equals the declared value. */
     NONE("has no risk"),
     /** Unlikely to cause harm: clients keep working, and the topic keeps every record that its previous configs would retain. */
     SAFE("costs at most disk space"),

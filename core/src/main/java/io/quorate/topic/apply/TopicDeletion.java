@@ -80,7 +80,7 @@ public final class TopicDeletion {
      *
      * <p>The deletion is also refused if a group that reads the topic has become active or has fallen further behind since planning.
      * Records that were written after planning block the deletion too. However, new records do not block the deletion if the topic's newest
-     * record was less than a minute old at planning time, because in that case the plan has already warned that a producer is running.
+     * record was less than a minute old at planning time, because in that case the plan has already warned that a producer may be running.
      *
      * @param plan the plan
      * @param consents the consents, which must include {@code DATA_LOSS} for the topic even if the topic is empty

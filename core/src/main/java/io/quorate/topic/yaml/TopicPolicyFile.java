@@ -79,8 +79,7 @@ import java.util.List;
  *   <li>a topic command with {@code --replica-assignment} or {@code --alter}
  *   <li>a {@code kafka-configs --alter} command for a topic
  *   <li>a {@code --delete} of a topic that the script has already created
- *   <li>a {@code --replica-assignment}, {@code --alter} or {@code --delete} command as described above, even if the script runs it through
- *       a variable or a function
+ *   <li>any command from the previous three items that is run through a variable or a function
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *
