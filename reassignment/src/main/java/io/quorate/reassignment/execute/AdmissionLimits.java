@@ -34,8 +34,8 @@ public final class AdmissionLimits {
 
     /**
      * The order in which a run starts equally urgent moves. More urgent moves start first. A move is most urgent if its partition has a
-     * replica on a lost broker and its ISR is at or below {@code min.insync.replicas}. A move is least urgent if its partition is
-     * under-replicated but has no replica on a lost broker.
+     * replica on an offline broker or a failed disk, and its ISR is at or below {@code min.insync.replicas}. A move is least urgent if its
+     * partition is under-replicated but has no such replica.
      */
     public enum Order {
         /** Small partitions move first, so that many moves finish early. */

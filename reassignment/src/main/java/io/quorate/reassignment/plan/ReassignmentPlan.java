@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plan of the replica moves that achieve the goal of a {@link ReassignmentRequest}. The plan includes the reason for each move, and a
- * lower bound on the amount that any plan for this goal would have to move. If the goal cannot be reached, the plan lists the problems
- * instead.
+ * lower bound on the amount that any plan with the same rules and balance would have to move. If the goal cannot be reached, the plan lists
+ * the problems instead.
  *
  * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
  */
@@ -149,7 +149,7 @@ public final class ReassignmentPlan implements Plan {
         return Collections.unmodifiableMap(leaders);
     }
 
-    /** {@return how much the plan copies, the lower bound on how much any plan must copy, and the proof of that bound} */
+    /** {@return how much the plan copies, the lower bound for plans with the same rules and balance, and the proof of that bound} */
     public MovementBound bound() {
         return explanation.bound();
     }

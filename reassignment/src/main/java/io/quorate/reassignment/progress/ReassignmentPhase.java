@@ -19,7 +19,10 @@ public enum ReassignmentPhase {
     CHECKING,
     /** The run rolls back its moves. */
     GOING_BACK,
-    /** The run removes the replication throttle and the {@code cordoned.log.dirs} values that it set. */
+    /**
+     * The run removes the replication throttle and the {@code cordoned.log.dirs} values that it set. If the run has completed, the brokers
+     * that it emptied stay cordoned.
+     */
     CLEANING_UP,
     /** The run has ended. */
     ENDED;

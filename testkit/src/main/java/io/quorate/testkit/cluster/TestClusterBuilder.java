@@ -309,7 +309,8 @@ public final class TestClusterBuilder {
      *
      * <p>{@link TestCluster#close()} undoes any injected faults that are still active, and leaves the nodes running. The nodes exit ten
      * minutes after the last use, or within seconds if the JVM that is using them is killed. The cluster is stopped by {@code close()},
-     * instead of being left running, if the test added, stopped, configured or upgraded a node, or called {@link TestCluster#keepFiles()}.
+     * instead of being left running, if the test added, stopped, configured or upgraded a node, or if the cluster's files are to be
+     * {@linkplain TestCluster#keepFiles() kept}. The JUnit extensions keep the files when a test fails.
      *
      * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster. A cluster is eligible if it uses KRaft,
      * runs as child processes, and is built without {@link #links()}, {@link #directory} or {@link #clusterId}.

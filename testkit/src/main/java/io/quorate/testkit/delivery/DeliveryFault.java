@@ -40,7 +40,8 @@ public enum DeliveryFault {
      * processing and commit. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}.
      *
      * <p>The following two restrictions apply by default. Neither applies if you select this fault with {@link DeliveryCheck#faults}.
-     * First, the fault is skipped on a cluster that the test did not start, because it could rewind the groups of other applications.
+     * First, the fault is skipped on a cluster that the test does not {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn own},
+     * because it could rewind the groups of other applications.
      *
      * <p>Second, the check skips any group that commits its offsets in a transaction that also writes records. If you use
      * {@code restartWith}, the group is skipped regardless of which topics the transaction writes to. If you use {@code application}, the

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * <p>The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the evidence. The error also names the
  * likely cause if the evidence rules out other causes. If an assertion fails and the check used {@link DeliveryCheck#application}, the
  * application's log and the brokers' files are kept. The error gives the path of the application's log. If the cluster is already closed,
- * or was not started by the test, the log is kept in {@code java.io.tmpdir}.
+ * or the test does not {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn own} it, the log is kept in {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
