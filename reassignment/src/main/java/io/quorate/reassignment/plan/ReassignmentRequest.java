@@ -329,8 +329,9 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets which brokers receive neither replicas nor leadership. The default is none. Brokers that are unable to receive replicas are
-         * always excluded. A plan may move replicas away from an excluded broker. An excluded broker keeps its preferred leadership of the
+         * Sets which brokers receive neither replicas nor leadership. The default is none. Even without this setting, offline brokers
+         * receive neither, and brokers without a usable log dir receive no replicas.
+         * A plan may move replicas away from an excluded broker. An excluded broker keeps its preferred leadership of the
          * partitions that stay on it, unless the goal moves leadership off that broker.
          *
          * @param brokers their node ids
