@@ -37,7 +37,7 @@ public record Gap(String subject, Kind kind, String cause) {
 
     /**
      * Creates a gap. If an exception is later thrown because of this gap, that exception wraps Kafka's error. If Kafka returned no error,
-     * the exception wraps an {@code AuthorizationException} if the kind is {@code DENIED}, or a {@code TimeoutException} if the kind is
+     * the kind determines what the exception wraps: an {@code AuthorizationException} for {@code DENIED}, or a {@code TimeoutException} for
      * {@code UNREACHABLE}.
      */
     public Gap {

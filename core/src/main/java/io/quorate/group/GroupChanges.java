@@ -120,7 +120,7 @@ public final class GroupChanges {
      * @param json the result of {@link ResetPlan#toJson()}
      * @return the plan, with the same {@link ResetPlan#fingerprint() fingerprint} as the original plan
      * @throws IllegalArgumentException if the text is not the JSON of a reset plan, or if the plan had a problem other than active members
-     * @throws io.quorate.result.PlanChangedException if its changes were edited
+     * @throws io.quorate.result.PlanChangedException if the plan's changes were edited in the JSON
      */
     public ResetPlan restorePlan(String json) {
         ResetPlan plan = StoredJson.restore(json, StoredReset.KIND, StoredReset::read);
@@ -130,8 +130,8 @@ public final class GroupChanges {
 
     /**
      * Applies a plan. Nothing is written if the plan has problems, the group now has members, a committed offset has changed, or a target
-     * offset is no longer in its log. However, with {@link ResetTarget.Earliest} or {@link ResetRequest.OutOfRange#CLAMP}, a target offset
-     * that retention has deleted is replaced by the log start offset.
+     * offset is no longer in the partition's log. {@link ResetTarget.Earliest} and {@link ResetRequest.OutOfRange#CLAMP} make one
+     * exception: if retention has deleted a target offset, the reset uses the log start offset instead.
      *
      * @param plan the plan
      * @return the offsets that were committed, and the reasons why the other offsets were not
@@ -147,7 +147,7 @@ public final class GroupChanges {
      *
      * @param target the offsets to reset to
      * @return a plan for each group, ordered by id. If the group listing may be incomplete, the list also contains a plan with the group id
-     *     {@code *}, which reports this problem and cannot be applied
+     *     {@code *}. That plan reports the problem and cannot be applied
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<ResetPlan> planAll(ResetTarget target) {
@@ -189,7 +189,7 @@ public final class GroupChanges {
      * assigns its partitions manually is not a member, so its group can be deleted even while the consumer is running.
      *
      * @param groupIds the groups
-     * @return the groups that were not deleted, and why; empty if all were
+     * @return the groups that were not deleted, and why; empty if every given group was deleted
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<Gap> deleteGroups(Collection<String> groupIds) {
@@ -230,7 +230,7 @@ public final class GroupChanges {
      *
      * @param groupId the group
      * @param partitions the partitions whose committed offsets are deleted
-     * @return the partitions whose committed offsets were not deleted, and why; empty if all were
+     * @return the partitions whose committed offsets were not deleted, and why; empty if every deletion succeeded
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<Gap> deleteOffsets(String groupId, Set<TopicPartition> partitions) {
@@ -266,7 +266,7 @@ public final class GroupChanges {
      * @param groupId the group
      * @param instanceIds the {@code group.instance.id} of each member
      * @param reason the reason, for the brokers' logs
-     * @return the members that were not removed, and why; empty if all were
+     * @return the members that were not removed, and why; empty if every given member was removed
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<Gap> removeMembers(String groupId, Set<String> instanceIds, String reason) {
@@ -393,9 +393,9 @@ public final class GroupChanges {
 
         /**
          * Sets the record reader that is used when a group is reset to a timestamp. The broker's timestamp lookup can skip records that
-         * have no timestamp. To avoid skipping them, the reset reads the record before each target offset and checks its timestamp.
-         * {@code Quorate.connect} sets a reader for you. If there is no reader, or the principal lacks READ on the topic, the plan notes
-         * which partitions were not checked.
+         * have no timestamp. To avoid skipping them, the reset reads the record that precedes each target offset, and checks that record's
+         * timestamp. {@code Quorate.connect} sets a reader for you. If there is no reader, or the principal lacks READ on the topic, the
+         * plan notes which partitions were not checked.
          *
          * @param records a record reader for the same cluster
          * @return this builder

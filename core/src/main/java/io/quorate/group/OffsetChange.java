@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param from the current committed offset; empty if there is none. For a share group, this is the start offset plus the number of later
  *     offsets that the group has acknowledged
  * @param to the next offset that the group should read
- * @param logStart the first offset of the log when the plan was made; -1 if it could not be read
- * @param logEnd the end of the log when the plan was made; -1 if it could not be read
+ * @param logStart the log start offset when the plan was made; -1 if that offset could not be read
+ * @param logEnd the log end offset when the plan was made; -1 if that offset could not be read
  */
 public record OffsetChange(TopicPartition partition, OptionalLong from, long to, long logStart, long logEnd) {
     /**

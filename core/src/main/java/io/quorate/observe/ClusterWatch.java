@@ -82,7 +82,7 @@ public final class ClusterWatch {
      * Waits until the condition is met. Changes nothing in the cluster.
      *
      * @param condition what to wait for
-     * @param timeout how long to wait; the last poll may overrun this timeout by a few times the observer's call timeout
+     * @param timeout how long to wait; the last poll may overrun this timeout by a small multiple of the observer's call timeout
      * @return the last state that met the condition
      * @throws ConditionNotMetException after the timeout; it lists the unmet conditions
      * @throws OperationInterruptedException if the thread is interrupted

@@ -296,8 +296,8 @@ public final class TopologyNode {
         }
 
         /**
-         * Sets the id of the node's metadata log dir, which the initial voters of a dynamic quorum need. If not set, the topology derives
-         * one from the cluster id and the node id.
+         * Sets the id of the node's metadata log dir. Each initial voter of a dynamic quorum needs this id. If not set, the topology
+         * derives one from the cluster id and the node id.
          *
          * @param id the id
          * @return this builder

@@ -28,9 +28,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Changes the replication factor of each topic to its declared value in mode {@link io.quorate.topic.Mode#REASSIGN}.
- * {@link io.quorate.topic.apply.TopicReconciler} discovers this class automatically. To record progress in a journal or to receive events,
- * create your own instance:
+ * Changes the replication factor of each topic to its declared value. {@link io.quorate.topic.apply.TopicReconciler} discovers this class
+ * automatically, and uses it in mode {@link io.quorate.topic.Mode#REASSIGN}. To record progress in a journal or to receive events, create
+ * your own instance:
  *
  * <pre>{@code
  * TopicReconciler topics = TopicReconciler.builder(admin)
@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
  * }</pre>
  *
  * <p>Without a journal, a throttle stays on the brokers if the process is killed. {@link
- * io.quorate.reassignment.throttle.ThrottleJanitor} finds and removes it.
+ * io.quorate.reassignment.throttle.ThrottleJanitor} finds and removes the throttle.
  *
  * <p>Thread-safe.
  */

@@ -4,7 +4,7 @@ package io.quorate.backup.cutover;
 import io.quorate.result.Finding;
 
 /**
- * A violation of a cutover rule, or data that could not be read. In a report, it has the level of its {@link CutoverItem}.
+ * A violation of a cutover rule, or data that could not be read. In a report, a finding has the level of its {@link CutoverItem}.
  *
  * @param subject the affected resource, for example {@code group billing in orders-3}
  * @param seen what was observed, including the actual values
@@ -20,8 +20,8 @@ public record CutoverFinding(String subject, String seen, String remedy) impleme
     }
 
     /**
-     * {@return {@code WARNING} if the remedy is optional, because the caller accepted that the rule cannot be verified; otherwise
-     * {@code ERROR}}
+     * {@return {@code WARNING} if the remedy is optional, otherwise {@code ERROR}} The remedy is optional if the caller accepted that the
+     * rule cannot be verified.
      */
     @Override
     public Level level() {

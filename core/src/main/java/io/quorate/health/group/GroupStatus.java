@@ -7,9 +7,10 @@ package io.quorate.health.group;
  *
  * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. Once the monitor has observed a
  * commit from a group that has no members, it reports the group as stopped or stalled only when the next commit is overdue. If the monitor
- * has seen only one such commit, the next commit is overdue after 30 polls. Otherwise, the next commit is overdue after twice the longest
- * observed interval between commits, or after 10 polls if that is longer. Only polls at which the group has lag are counted. An offset
- * reset that moves the offsets forward is treated as a commit from a group without members, because the monitor cannot distinguish the two.
+ * has seen only one commit without members, the next commit is overdue after 30 polls. Otherwise, the next commit is overdue after twice
+ * the longest observed interval between commits, or after 10 polls if that is longer. Only polls at which the group has lag are counted. An
+ * offset reset that moves the offsets forward is treated as a commit from a group without members, because the monitor cannot distinguish
+ * the two.
  */
 public enum GroupStatus {
     /** The group has no lag, or its lag is decreasing. */

@@ -30,7 +30,7 @@ public final class GroupWindows {
      * Adds the result of a poll.
      *
      * @param seen the groups; if the result is partial, missing groups are not yet treated as deleted
-     * @param at the time of the poll, later than the previous one
+     * @param at the time of the poll; must be later than the time of the previous poll
      * @return the health of each group, by id in alphabetical order; unavailable if no group could be read
      */
     public Observed<Map<String, GroupHealth>> add(Observed<Map<String, ConsumerGroup>> seen, Instant at) {

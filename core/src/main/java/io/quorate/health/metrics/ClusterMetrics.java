@@ -187,10 +187,11 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many groups have series of their own. If there are more groups, they are ranked as follows. Groups that had members or
-         * were consuming in the last 24 hours come first. Among groups that are equal in this respect, those that have stalled, have
-         * stopped or had their offsets rewound come first. Remaining ties are broken by the most recent activity, and then by the largest
-         * lag. A group that stopped before the monitor started therefore ranks below all running groups. If not set, the limit is 500.
+         * Sets how many groups have series of their own. If there are more groups, they are ranked as follows. Groups that were active in
+         * the last 24 hours rank above the other groups. A group is active while it has members or is consuming. Within each of these two
+         * sets, a group ranks higher if it has stalled, has stopped or had its offsets rewound. Remaining ties are broken by the most
+         * recent activity, and then by the largest lag. A group that stopped before the monitor started therefore ranks below all running
+         * groups. If not set, the limit is 500.
          *
          * @param groups the maximum number of groups; must not be negative
          * @return this builder
@@ -213,8 +214,8 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets the maximum age of the latest snapshot, after which values are reported as unknown. The default is three poll intervals of
-         * the monitor or one minute, whichever is longer.
+         * Sets the maximum age of the latest snapshot. If the snapshot is older, values are reported as unknown. The default is three poll
+         * intervals of the monitor or one minute, whichever is longer.
          *
          * @param age the maximum age; must be positive
          * @return this builder

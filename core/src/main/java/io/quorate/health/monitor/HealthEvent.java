@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A change in a cluster, detected by comparing two polls. A change that is undone between two polls is not seen, and an ISR or leader
- * change that lasts for a single poll is not reported.
+ * A change in a cluster, detected by comparing two polls. If a change is both made and undone between two polls, the monitor does not see
+ * it. If an ISR or leader change lasts for a single poll, the monitor does not report it.
  */
 public sealed interface HealthEvent {
     /** {@return the start time of the poll that detected the change; the change itself happened earlier} */
@@ -22,7 +22,8 @@ public sealed interface HealthEvent {
     String describe();
 
     /**
-     * Replicas left the ISR of a partition and were still out of it at the next poll. Replicas that a reassignment removed do not count.
+     * Replicas left the ISR of a partition and were still out of it at the next poll. If a reassignment removes a replica, that removal
+     * does not cause this event.
      *
      * @param at when the change was detected
      * @param partition the partition

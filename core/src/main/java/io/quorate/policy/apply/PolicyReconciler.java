@@ -156,7 +156,7 @@ public final class PolicyReconciler {
      * Applies changes that were planned earlier: topics first, then ACLs and quotas.
      *
      * @param changes the plan
-     * @return a success if every step was done and the plan leaves no policy violation unfixed
+     * @return a success if every step was done and the plan fixes every policy violation
      * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(PolicyChanges changes) {

@@ -129,9 +129,9 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * A broker overrides {@code min.insync.replicas} with a value that is too low. The override takes precedence over the cluster default
-     * in the partitions that this broker leads, unless the topic has its own value. The plan has no separate step to fix the override.
-     * However, if the plan has a step that raises the cluster default, that step raises the override too.
+     * A broker overrides {@code min.insync.replicas} with a value that is too low. The partitions that this broker leads use the override
+     * instead of the cluster default, unless their topic has its own value. The plan has no separate step to fix the override. However, if
+     * the plan has a step that raises the cluster default, that step raises the override too.
      *
      * @param nodeId the broker
      * @param value the current value

@@ -98,8 +98,8 @@ public final class PartitionAssignment {
      * is run with {@code --generate} or {@code --execute}.
      *
      * <p>If the input is the text that the tool printed, this method reads only the current assignment, and ignores any proposed
-     * assignment. If a proposal was ignored, a plan made from {@link #targets} includes a warning. Such a plan is refused if it would
-     * change nothing. To read both assignments, use {@link GeneratedAssignments}.
+     * assignment. If a proposal was ignored, a plan made from {@link #targets} includes a warning. If a proposal was ignored and the plan
+     * would change nothing, the plan is refused. To read both assignments, use {@link GeneratedAssignments}.
      *
      * @param in a stream in UTF-8, which is read to its end but not closed
      * @return the assignment
@@ -153,7 +153,7 @@ public final class PartitionAssignment {
      * Converts this assignment to a {@link ReplicaMap}, for planning. Topic ids and {@code min.insync.replicas} are not known, and all
      * replicas are assumed to be in sync. Log dirs are left out.
      *
-     * @param brokers the brokers. A broker that holds a replica but is not listed here becomes an offline broker without a rack
+     * @param brokers the brokers. If a replica is on an unlisted broker, the map includes that broker as offline and without a rack
      * @param sizes the partition sizes
      * @return the map
      * @throws ReassignmentJsonException if the partition numbers of a topic have a gap

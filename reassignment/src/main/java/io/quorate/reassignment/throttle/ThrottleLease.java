@@ -67,8 +67,8 @@ public final class ThrottleLease {
     }
 
     /**
-     * Prepares a lease. Changes nothing yet. If the journal records an earlier lease of the same plan that was not released, the new lease
-     * continues the earlier lease, and takes over the original config values that it recorded.
+     * Prepares a lease. Changes nothing yet. If the journal records an unreleased lease of the same plan, the new lease continues that
+     * lease, and takes over the original config values from the journal.
      *
      * @param gateway the gateway that reads and writes the configs of the cluster
      * @param journal the journal for the original config values
@@ -99,7 +99,7 @@ public final class ThrottleLease {
      *
      * @param moves all moves that are in flight or about to be submitted
      * @param onlineBrokers the brokers that are alive; other brokers are skipped, and get their rate when they are back
-     * @return the throttle status; do not submit a move that it does not {@link ThrottleStatus#covers cover}
+     * @return the throttle status. Submit a move only if the status {@link ThrottleStatus#covers covers} that move
      * @throws JournalException if an original value could not be written to the journal; that config was not changed
      * @throws JournalOwnershipException if another run has taken over the journal; nothing was changed
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
@@ -118,7 +118,7 @@ public final class ThrottleLease {
      *
      * @param brokers the brokers that are going to move replicas between their log dirs
      * @param onlineBrokers the brokers that are alive
-     * @return the throttle status; do not start a move on a broker that it lists as missing
+     * @return the throttle status. If {@link ThrottleStatus#missing()} lists a broker, do not start a move on that broker
      * @throws JournalException if an original value could not be written to the journal; that config was not changed
      */
     @CanIgnoreReturnValue
@@ -218,7 +218,7 @@ public final class ThrottleLease {
      * @param rate the maximum rate at which each broker may send and receive replica data
      * @return the throttle status
      * @throws IllegalArgumentException if the rate is below the minimum set by {@link Builder#lowestRate}
-     * @throws JournalException if the rate could not be written to the journal; it was not changed
+     * @throws JournalException if the rate could not be written to the journal; the rate on the brokers was not changed
      */
     public synchronized ThrottleStatus changeRate(DataRate rate) {
         rates.change(atLeast(lowest, rate));

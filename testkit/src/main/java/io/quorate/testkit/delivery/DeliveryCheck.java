@@ -148,9 +148,9 @@ public final class DeliveryCheck {
      * flight. In all other cases, an item is submitted only after the previous item with the same key has completed.
      *
      * <p>If the input sends from a thread pool, the pool itself can reorder items that are in flight together. Before the first fault, the
-     * check tolerates small delays: it reports such an item as reordered only if its record was created more than 250 ms after the record
-     * of a later item with the same key. From the first fault on, the check ignores the order of such items, because any thread pool can
-     * reorder its sends during a fault.
+     * check tolerates small delays: it reports an item from the pool as reordered only if its record was created more than 250 ms after the
+     * record of a later item with the same key. From the first fault on, the check ignores the order of the pool's overlapping sends,
+     * because any thread pool can reorder its sends during a fault.
      *
      * @param input the call, which is made from one thread per key
      * @return this
@@ -316,7 +316,7 @@ public final class DeliveryCheck {
 
     /**
      * Adds an outage of a dependency, such as the application's database. The check stops the dependency and keeps submitting items. It
-     * then waits to see whether the application stops retrying an item that it cannot process. This wait lasts at most 20 seconds or
+     * then waits to see whether the application stops retrying an item that it cannot process. The time limit of this wait is 20 seconds or
      * {@link #faultDuration}, whichever is longer. Whether or not the application is still retrying, the outage then continues for at least
      * {@link #faultDuration}. If the application does not resume its work afterwards, the check restarts the application. The dependency is
      * started again even if the check fails.
@@ -443,8 +443,9 @@ public final class DeliveryCheck {
 
     /**
      * Sets how long the application may take to resume delivering items after a fault or a rebalance, and how long the check waits for
-     * missing items after the last input. The timeout should exceed the application's longest retry delay. The default is 90 seconds. If
-     * {@link #application} is not set, the first items must by default reach the output within 30 seconds.
+     * missing items after the last input. The timeout should exceed the application's longest retry delay. The default is 90 seconds. The
+     * timeout also limits how long the first items may take to reach the output. If you set neither this timeout nor {@link #application},
+     * that limit is 30 seconds.
      *
      * <p>After some faults, the check restarts an application that has stopped delivering items. After failed sends, the check waits 8
      * seconds before the restart. After {@link DeliveryFault#BELOW_MIN_ISR} or a redeployment, the check waits for the full timeout, so
@@ -460,7 +461,7 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long the output must be unchanged at the end before it is verified. The default is 10 seconds. Increase this time if a
+     * Sets how long the output must stay unchanged before the final verification. The default is 10 seconds. Increase this time if a
      * duplicate may arrive later than that. For missing items, the check waits up to {@link #timeout}.
      *
      * @param duration a positive duration
@@ -476,8 +477,9 @@ public final class DeliveryCheck {
      *
      * @return the report, on which to assert the guarantee that the application promises
      * @throws IllegalStateException if the configuration is incomplete
-     * @throws WorkloadException if items do not pass through the application and the cluster before the first fault. It is also thrown if a
-     *     hook fails, a client of the application uses another cluster, or the cluster does not show the effect of a fault
+     * @throws WorkloadException if, even before the first fault, items do not pass through the application and the cluster. This exception
+     *     is also thrown if a hook fails, a client of the application uses another cluster, or the cluster does not show the effect of a
+     *     fault
      * @throws AssertionError if the application does not recover from a fault, or if no traffic flowed during a fault
      */
     public DeliveryReport run() {

@@ -66,7 +66,7 @@ public final class Links implements AutoCloseable {
      *
      * @param which selects the links
      * @param condition the fault to apply
-     * @return a handle that removes the fault when closed
+     * @return a handle; close the handle to remove the fault
      */
     public Suffering impose(Predicate<Link> which, LinkCondition condition) {
         Suffering suffering = new Suffering(loop, which, condition);

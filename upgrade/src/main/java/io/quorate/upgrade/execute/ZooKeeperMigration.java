@@ -33,7 +33,7 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Migrates a running cluster from ZooKeeper to KRaft (KIP-866). The migration uses the safety checks and the journal of a
- * {@link RollingUpgradeCoordinator}, including the fencing that keeps two processes from running it at once.
+ * {@link RollingUpgradeCoordinator}. The journal's fencing keeps two processes from running the migration at the same time.
  *
  * <ol>
  *   <li>{@link #plan} observes the cluster, and changes nothing.
@@ -86,7 +86,7 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Observes the cluster, and plans the migration for the request that this instance was created with. Changes nothing.
+     * Observes the cluster, and plans the migration for the request of this instance's {@link MigrationObserver}. Changes nothing.
      *
      * @return the plan; if it cannot be started, {@link MigrationPlan#describe()} says why
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -142,7 +142,7 @@ public final class ZooKeeperMigration {
      * Resumes the unfinished run in the journal, whether it was begun by {@link #start}, {@link #finalizeMigration} or {@link #rollBack}.
      * The run uses a new plan from {@link #plan}. This method never begins a new finalization.
      *
-     * @return the run, with the same id; empty if there is none
+     * @return the resumed run, which keeps its id; empty if there is no run to resume
      * @throws UpgradeRefusedException if the unfinished run does not belong to this migration
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */
@@ -166,7 +166,7 @@ public final class ZooKeeperMigration {
      *
      * @param target the release to upgrade to
      * @param proceed called before each part, with the plan of that part. If it returns {@code false}, this method returns without running
-     *     the part. It is also called before a part is resumed, in which case the plan may show a node that is down
+     *     the part. The predicate is also called before a part is resumed. The plan may then show a node that is down
      * @param timeout how long each run may take. Each part has two runs: one that restarts the nodes, and one that finalizes the part
      * @return how each run ended, in order. The last outcome is {@link Outcome#FINISHED} unless that run was blocked. The list is empty if
      *     an earlier call has reached the target

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Helps a {@link BrokerLifecycle} reject calls from an upgrade coordinator that has been replaced. See {@link Fence}. This class keeps the
- * fencing tokens in memory only. A lifecycle should also store the token alongside the node itself if it can, so that fencing works across
- * machines.
+ * fencing tokens in memory only. If possible, a lifecycle should also store each node's token alongside that node, so that fencing works
+ * across machines.
  *
  * <p>Thread-safe.
  */

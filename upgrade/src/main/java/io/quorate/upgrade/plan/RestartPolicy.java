@@ -35,8 +35,8 @@ public record RestartPolicy(SafetyLevel level, int isrMargin, QuorumRule quorumR
         /** A majority of the voters must remain. */
         MAJORITY,
         /**
-         * The quorum may be lost, so leaders and ISRs cannot change while the controller is down. Intended for clusters with one or two
-         * voters, which cannot be restarted otherwise.
+         * The quorum may be lost while a controller is down. Without a quorum, leaders and ISRs cannot change. Intended for clusters with
+         * one or two voters, which cannot be restarted otherwise.
          */
         MAY_BE_LOST
     }

@@ -12,10 +12,10 @@ import java.util.Optional;
  * One pass of rolling restarts over the nodes of a cluster.
  *
  * @param purpose the purpose of the roll
- * @param version the release that is installed on every node; empty if the binaries are unchanged
+ * @param version the release to install on every node in the roll; empty if the binaries are unchanged
  * @param change the change to the properties file of every node in the roll. {@link UpgradePlan#change(Roll, int)} returns the change for a
  *     specific node
- * @param waves the nodes, in order; each node that is restarted is in one wave
+ * @param waves the groups of nodes that restart together, in order; each restarted node is in one wave
  */
 public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange change, List<Wave> waves) {
     /** The purpose of a roll. */

@@ -95,7 +95,7 @@ public final class MigrationSettings {
     }
 
     /**
-     * Returns the change that switches a broker from migration mode into KRaft mode. Nothing on its disks changes.
+     * Returns the change that switches a broker from migration mode into KRaft mode. Nothing on the broker's disks changes.
      *
      * @param nodeId the broker id
      * @return the change
@@ -116,8 +116,8 @@ public final class MigrationSettings {
 
     /**
      * Returns the change that switches a broker from KRaft mode back into migration mode. Use this change if the broker's former settings
-     * were not saved. The {@code zookeeper.*} and {@code password.encoder.secret} settings are copied from the request's controller
-     * settings.
+     * were not saved. The {@code zookeeper.*} and {@code password.encoder.secret} settings are copied from
+     * {@link MigrationRequest#controllerSettings()}.
      *
      * @param nodeId the broker id
      * @param protocol the value of {@code inter.broker.protocol.version}: the major and minor Kafka version that all nodes run
@@ -158,7 +158,7 @@ public final class MigrationSettings {
 
     /**
      * {@return the brokers' ZooKeeper connection string, {@code zookeeper.connect}} If the brokers do not have this setting, the value is
-     * taken from the request's controller settings. If it is missing there too, the result is an empty string.
+     * taken from {@link MigrationRequest#controllerSettings()}. If it is missing there too, the result is an empty string.
      */
     public String zooKeeper() {
         String seen = any(CONNECT);

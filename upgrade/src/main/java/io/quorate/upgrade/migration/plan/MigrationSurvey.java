@@ -19,8 +19,8 @@ import java.util.TreeSet;
  * @param signs the migration state that each node reports
  * @param settings the static settings of the brokers, by node id
  * @param obstacle the problem, if any, that prevents Quorate from starting, finalizing or rolling back the migration. For example, the
- *     {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} does not support migrations, or ZooKeeper or the controller quorum belongs to
- *     another cluster
+ *     {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} may lack support for migrations. ZooKeeper or the controller quorum may also
+ *     belong to another cluster
  * @param note the data of the {@code /migration} znode, if it exists
  */
 public record MigrationSurvey(
