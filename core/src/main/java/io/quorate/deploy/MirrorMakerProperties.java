@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 
 /**
  * The {@code mm2.properties} of a dedicated MirrorMaker 2 (KIP-382) that copies one cluster into another for a migration. MirrorMaker
- * copies topics, their configs, and the committed offsets of consumer groups. The file contains no secrets: passwords are references that a
- * config provider resolves where MirrorMaker runs. The same settings always produce an identical file.
+ * copies topics, their configs, and the committed offsets of consumer groups. The file contains no secrets: it has a reference in place of
+ * each password. A config provider resolves the references on the machine that runs MirrorMaker. The same settings always produce an
+ * identical file.
  *
  * <p>The settings are intended for a migration, not for permanent replication: nothing is written to the source by default, topics keep
  * their names, and offsets are translated often. Tested on MirrorMaker 4.3.1.
@@ -181,7 +182,8 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Adds a config provider, which resolves references in values. If no provider is added, values that are references are refused.
+         * Adds a config provider, which resolves references in values. If a value refers to a provider that you did not add, {@link #build}
+         * throws an exception.
          *
          * @param name the provider name used in references
          * @param className its class, for example {@code org.apache.kafka.common.config.provider.DirectoryConfigProvider}
@@ -228,8 +230,9 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets the broker counts of both clusters. Topics that MirrorMaker creates get a replication factor of three, or the broker count
-         * if that is lower. The default is one broker in the source and three in the target.
+         * Sets the broker counts of both clusters. MirrorMaker creates topics with a replication factor of three. If a cluster has fewer
+         * than three brokers, the replication factor in that cluster equals its broker count. The default is one broker in the source and
+         * three in the target.
          *
          * @param inSource the number of brokers in the source cluster; must be at least 1
          * @param inTarget the number of brokers in the target cluster; must be at least 1

@@ -65,7 +65,7 @@ public sealed interface SettingFinding extends HealthFinding
         }
     }
 
-    /** Controllers cannot be added to or removed from the quorum while it runs. */
+    /** The metadata quorum is static, so you cannot add or remove controllers while the quorum runs. */
     record StaticQuorum() implements SettingFinding {
         @Override
         public String id() {

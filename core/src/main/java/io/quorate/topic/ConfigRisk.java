@@ -37,9 +37,9 @@ public record ConfigRisk(Risk risk, String reason) {
      *
      * @param topic the observed topic
      * @param key the Kafka config name
-     * @param seen the effective value
+     * @param seen the effective value before the change
      * @param declared the new value, which Kafka must be able to parse
-     * @return the most severe risk, which is {@link Risk#DATA_LOSS} for a config that Quorate does not know
+     * @return the most severe risk of the change. If Quorate does not know the config, the risk is {@link Risk#DATA_LOSS}
      */
     public static ConfigRisk of(Topic topic, String key, String seen, String declared) {
         Map<String, String> after = key.equals("segment.bytes")
@@ -56,7 +56,7 @@ public record ConfigRisk(Risk risk, String reason) {
      * @param key the Kafka config name
      * @param before the effective configs now. A config that is missing from the map is unknown, and is assumed to have the value that
      *     makes the change riskiest
-     * @param after the effective configs after the whole change. Missing configs are treated as for {@code before}
+     * @param after the effective configs after the whole change. A missing config is also assumed to have the riskiest value
      * @return one {@link Risk#SAFE} entry, or every risk with the most severe first
      */
     public static List<ConfigRisk> between(
@@ -114,7 +114,7 @@ public record ConfigRisk(Risk risk, String reason) {
      * @param key the config name
      * @param one the first value
      * @param other the second value
-     * @return {@code true} if changing one to the other changes nothing
+     * @return {@code true} if both values have the same effect
      */
     public static boolean isSame(String key, String one, String other) {
         return ConfigType.same(key, one, other);

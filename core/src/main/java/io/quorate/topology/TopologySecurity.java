@@ -80,7 +80,7 @@ public final class TopologySecurity {
         return user;
     }
 
-    /** {@return the super users, such as {@code User:admin}, which bypass ACLs; the authorizer is enabled if there are any} */
+    /** {@return the super users, such as {@code User:admin}, which bypass ACLs} If there is a super user, the authorizer is enabled. */
     public List<String> superUsers() {
         return superUsers;
     }
@@ -161,8 +161,8 @@ public final class TopologySecurity {
         }
 
         /**
-         * Adds a super user, which bypasses ACLs, and enables the authorizer. The nodes' own principals must be super users. If no super
-         * user is added, every client that can connect may perform any operation.
+         * Adds a super user and enables the authorizer. A super user bypasses ACLs. The nodes' own principals must be super users. If no
+         * super user is added, every client that can connect may perform any operation.
          *
          * @param principal the principal, such as {@code User:admin}
          * @return this builder

@@ -47,7 +47,7 @@ public enum LintRule {
     K19("A probe harms the broker that it checks"),
     /** Pods cannot discover each other at startup. */
     K20("Pods cannot find each other at startup"),
-    /** Kubernetes service link variables cause the container image to discard its configuration. */
+    /** The container image discards its configuration because Kubernetes sets environment variables for Services (service links). */
     K21("Service link variables break the image's configuration"),
     /** Nothing stops two Kafka nodes from being evicted at once when machines are drained. */
     K22("Nothing stops two nodes from being drained at once"),
@@ -63,7 +63,7 @@ public enum LintRule {
     K27("A secret or an unprotected listener is exposed"),
     /** Compose services conflict or are misconfigured. */
     K28("Compose services conflict or are misconfigured"),
-    /** A configured property is unknown to Kafka, or has no effect because Strimzi sets it. */
+    /** A configured property is unknown to Kafka, or your value has no effect because Strimzi sets that property itself. */
     K29("A property does not exist"),
     /** The memory limit is too low, or a pod has no memory request. */
     K30("Memory is too low, or not requested"),

@@ -37,16 +37,17 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ol>
  *   <li>An open transaction keeps the last stable offset below the high watermark. Both offsets are fetched for all partitions, at most
- *       1000 per request, and only partitions where they differ are examined further.
+ *       1000 partitions per request. Only partitions whose two offsets differ are examined further.
  *   <li>The leaders of those partitions report the producers that have open transactions. Each transaction is then looked up on the
  *       transaction coordinators.
  *   <li>If a long-running or hanging transaction is found, the search also reads the consumer groups to identify those that may be blocked.
  * </ol>
  *
- * <p>Requires Kafka 3.0 or later. The principal needs {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without
- * that {@code DESCRIBE} permission, a transaction that no coordinator lists is {@code UNKNOWN}, not hanging. If a missing ACL prevents a
- * read, the result normally includes a {@link Gap} that describes the failed read. That gap is omitted when record timestamps show that the
- * open transactions are too recent to be reported anyway. If {@link Builder#openFor} is set, the gap is always included.
+ * <p>Requires Kafka 3.0 or later. The principal needs {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. If that
+ * {@code DESCRIBE} permission is missing and no coordinator lists a transaction, the transaction is reported as {@code UNKNOWN} instead of
+ * hanging. If a missing ACL prevents a read, the result normally includes a {@link Gap} that describes the failed read. That gap is omitted
+ * when record timestamps show that the open transactions are too recent to be reported anyway. If {@link Builder#openFor} is set, the gap
+ * is always included.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */

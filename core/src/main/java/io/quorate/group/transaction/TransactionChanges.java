@@ -35,8 +35,9 @@ import org.apache.kafka.common.KafkaException;
  * transactions.apply(plan).requireSuccess();
  * }</pre>
  *
- * <p>Needs Kafka 3.0 or later. A transaction is hanging if it is open in a partition but not on its coordinator. Aborting a hanging
- * transaction needs {@code CLUSTER_ACTION} on the cluster. Aborting any other transaction needs {@code WRITE} on its transactional id.
+ * <p>Needs Kafka 3.0 or later. A transaction is hanging if it is open in a partition, but the transaction coordinator does not consider it
+ * open. Aborting a hanging transaction needs {@code CLUSTER_ACTION} on the cluster. Aborting any other transaction needs {@code WRITE} on
+ * its transactional id.
  *
  * <p>Thread-safe. The caller owns the {@code Admin} client and closes it.
  */

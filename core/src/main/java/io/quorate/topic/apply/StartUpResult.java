@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of checking an application's topics at start-up, which tells whether the application may start. The check compares the topics
- * with their declarations. Differences that {@linkplain TopicPolicies#isHarmful would harm the application} are violations; the others are
- * warnings. The check can fail after the application is rolled back. For example, if the newer version shortened a topic's retention, the
- * older version finds a shorter retention than it declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a difference such as a
- * shorter retention. Immutable.
+ * The result of checking an application's topics at start-up. The result tells whether the application may start. The check compares the
+ * topics with their declarations. Differences that {@linkplain TopicPolicies#isHarmful would harm the application} are violations; the
+ * others are warnings. The check can fail after the application is rolled back. For example, if the newer version shortened a topic's
+ * retention, the retention is now shorter than the older version declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a
+ * difference such as a shorter retention. Immutable.
  */
 public final class StartUpResult implements OperationResult {
 

@@ -33,9 +33,9 @@ public final class AdmissionLimits {
     private final boolean oneTopicAtATime;
 
     /**
-     * The order in which a run starts equally urgent moves. More urgent moves start first. A move is most urgent if its partition has a
-     * replica on an offline broker or a failed disk, and its ISR is at or below {@code min.insync.replicas}. A move is least urgent if its
-     * partition is under-replicated but has no such replica.
+     * The order in which a run starts equally urgent moves. If moves differ in urgency, the more urgent move starts first. A move is most
+     * urgent if its partition has a replica on an offline broker or a failed disk, and the partition's ISR is at or below
+     * {@code min.insync.replicas}. A move is least urgent if its partition is under-replicated but has no such replica.
      */
     public enum Order {
         /** Small partitions move first, so that many moves finish early. */
@@ -116,9 +116,9 @@ public final class AdmissionLimits {
         }
 
         /**
-         * Sets how many replicas are copied at the same time from any one broker, which sends them as the partition leader. If you set this
-         * limit, every replica counts as one, regardless of its size. If not set, the limit is 20, and small replicas are weighted as
-         * described for {@link #replicasIntoBroker}.
+         * Sets how many replicas are copied at the same time from any one broker. A replica is copied from the broker that leads its
+         * partition. If you set this limit, every replica counts as one, regardless of its size. If not set, the limit is 20, and small
+         * replicas are weighted as described for {@link #replicasIntoBroker}.
          *
          * @param replicas the maximum number of replicas; must be at least 1
          * @return this builder
@@ -132,8 +132,8 @@ public final class AdmissionLimits {
 
         /**
          * Sets how many partitions in the whole cluster are reassigned at a time. If you set this limit, it applies to partitions of any
-         * size. If not set, the limit is 2,000 partitions, of which 500 may be larger than 1 MiB. Batching many small partitions saves work
-         * for the brokers and the controller.
+         * size. If not set, the limit is 2,000 partitions, of which at most 500 are larger than 1 MiB. Batching many small partitions saves
+         * work for the brokers and the controller.
          *
          * @param partitions the maximum number of partitions; must be at least 1
          * @return this builder

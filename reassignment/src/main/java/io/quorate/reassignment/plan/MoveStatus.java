@@ -18,7 +18,7 @@ public enum MoveStatus {
     PENDING,
     /** The partition is being reassigned to the move's target, regardless of which client started the reassignment. */
     IN_FLIGHT,
-    /** The partition has all target replicas. It may have more, unless the move lowers the replication factor. */
+    /** The partition has all target replicas. It may also have other replicas, unless the move lowers the replication factor. */
     DONE,
     /** Another client changed the partition: it has neither the original nor the target replicas, and is not moving to the target. */
     DRIFTED;

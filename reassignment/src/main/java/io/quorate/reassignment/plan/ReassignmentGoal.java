@@ -55,11 +55,11 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves all replicas off the given brokers, even if they are offline. Name all lost brokers in one goal, because an offline broker that
-     * is not named keeps its replicas. Before Kafka 4.3, a partition that keeps an offline replica cannot finish moving until that broker
-     * is back. If the partition is also below {@code min.insync.replicas}, its move cannot be cancelled either. When the planner works from
-     * an observed cluster state, it refuses a move that could neither finish nor be cancelled. Uses {@link MovementPolicy#FORCED_ONLY} by
-     * default.
+     * Moves all replicas off the given brokers, even if those brokers are offline. Name all lost brokers in one goal, because an offline
+     * broker that is not named keeps its replicas. Before Kafka 4.3, if a partition keeps a replica on an offline broker, its move cannot
+     * finish until that broker is back. If the partition is also below {@code min.insync.replicas}, its move cannot be cancelled either.
+     * When the planner works from an observed cluster state, it refuses a move that could neither finish nor be cancelled. Uses
+     * {@link MovementPolicy#FORCED_ONLY} by default.
      *
      * @param brokers the node ids of the brokers to remove
      */
@@ -75,8 +75,9 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Replaces a broker: each of its replicas moves to the replacement, which also takes over its preferred leadership. A replica moves to
-     * another broker instead if the replacement already hosts that partition, or if the {@link RackRule} forbids the move.
+     * Replaces a broker: each of its replicas moves to the replacement. The replacement also takes over the old broker's preferred
+     * leadership. A replica moves to another broker instead if the replacement already hosts that partition, or if the {@link RackRule}
+     * forbids the move.
      *
      * @param broker the node id of the broker to remove
      * @param replacement the node id of the new broker
@@ -136,9 +137,9 @@ public sealed interface ReassignmentGoal {
      * moves nothing else, and copies as few bytes as possible.
      *
      * <p>The plan is empty and has a warning if the improvement would be too small. A broker's excess is the number of bytes that it stores
-     * above the limit. The excess of at least one broker must fall by more than a threshold. By default, the threshold is 2 % of the total
-     * size of that broker's replicas, counting only those that are allowed to move. This percentage is two fifths of the
-     * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}.
+     * above the limit. The improvement is large enough if the excess of at least one broker falls by more than a threshold. By default, the
+     * threshold is 2 % of the total size of that broker's replicas, counting only those that are allowed to move. This percentage is two
+     * fifths of the {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}.
      *
      * <p>If a plan warns that a broker stays above the limit, a second plan may move more off that broker, because the planner does not try
      * every placement of large replicas.
@@ -166,8 +167,8 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves replicas off the fullest disks until none exceeds a usage limit. It moves nothing else, and copies as few bytes as possible.
-     * Receiving brokers stay below the limit. Needs Kafka 3.3 or later, which reports disk sizes (KIP-827).
+     * Moves replicas off the fullest disks until none exceeds a usage limit. The plan moves nothing else, and copies as few bytes as
+     * possible. Receiving brokers stay below the limit. Needs Kafka 3.3 or later, which reports disk sizes (KIP-827).
      *
      * <p>Usage includes files that are not replicas. Kafka deletes moved replicas after {@code log.segment.delete.delay.ms} (one minute by
      * default), and the run waits for the deletion. The run is incomplete if a disk then exceeds the limit by more than the request's
@@ -200,9 +201,9 @@ public sealed interface ReassignmentGoal {
      * size, if known. Nothing crosses the network, and as few bytes as possible are copied.
      *
      * <p>The plan is empty if the improvement would be too small. A log dir's excess is the number of bytes that it stores above its limit.
-     * The excess of one or more log dirs must fall by at least a threshold. By default, the threshold is 2 % of the total size of that log
-     * dir's replicas, counting only those that are allowed to move. This percentage is two fifths of the tolerance. Without the threshold,
-     * normal traffic would give every new plan something to move.
+     * The improvement is large enough if the excess of any log dir falls by at least a threshold. By default, the threshold is 2 % of the
+     * total size of that log dir's replicas, counting only those that are allowed to move. This percentage is two fifths of the tolerance.
+     * Without the threshold, normal traffic would give every new plan something to move.
      *
      * <p>If a replica fits nowhere else, a log dir may exceed its limit by one fifth of the tolerance to take that replica. This margin
      * also keeps normal traffic from causing moves in the next plan.

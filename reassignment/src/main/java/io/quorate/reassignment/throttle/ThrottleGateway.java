@@ -83,7 +83,7 @@ public interface ThrottleGateway {
     /**
      * Returns a gateway that reports a warning if Kafka accepts a change but the affected broker does not confirm the change in time.
      *
-     * @param warnings receives each warning, which names the broker and the keys, on the thread that calls {@link #alter}
+     * @param warnings receives each warning on the thread that calls {@link #alter}. A warning names the broker and the keys
      * @return a gateway to the same cluster. The default implementation returns this gateway, which reports nothing
      */
     default ThrottleGateway reportingTo(Consumer<String> warnings) {
@@ -93,7 +93,7 @@ public interface ThrottleGateway {
     /**
      * Returns a gateway to a cluster.
      *
-     * @param admin a client of the cluster, which the caller closes
+     * @param admin a client of the cluster; the caller closes the client
      * @param callTimeout the timeout of each call; a call to a broker that is down takes this long
      * @return the gateway
      */

@@ -17,8 +17,8 @@ import java.nio.channels.spi.SelectorProvider;
 
 /**
  * Internal class that binds a node's outgoing connections to the node's own loopback address. The class is public only because the node's
- * process loads it. It depends only on the JDK, because it runs on the class path of any Kafka release. Every release opens its sockets
- * through the selector provider, so Kafka's classes need no changes.
+ * process loads it. The class depends only on the JDK, because it runs on the class path of any Kafka release. Every Kafka release opens
+ * its sockets through the selector provider, so Kafka's classes need no changes.
  */
 public final class NodeSelectorProvider extends SelectorProvider {
 

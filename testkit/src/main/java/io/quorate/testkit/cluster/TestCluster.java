@@ -13,9 +13,9 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * A running Kafka cluster for a test. It stops on {@link #close()}, or when this JVM exits or is killed. However, the cluster keeps running
- * if you obtained it from {@link #connect}, or by passing your own containers to {@code KafkaContainers}. An operation that the cluster
- * does not support throws an {@link UnsupportedOperationException} and changes nothing.
+ * A running Kafka cluster for a test. It stops on {@link #close()}, or when this JVM exits or is killed. However, if you called
+ * {@link #connect} or passed your own containers to {@code KafkaContainers}, the cluster keeps running. An operation that the cluster does
+ * not support throws an {@link UnsupportedOperationException} and changes nothing.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.builder().nodes(3).start()) {
@@ -45,7 +45,7 @@ public interface TestCluster extends AutoCloseable {
 
     /**
      * Connects to an existing cluster. Clients, workloads, assertions and {@link io.quorate.testkit.fault.Recovery} work with such a
-     * cluster. You can also inject the faults that need only an admin client, which are moving leaders and throttling clients. Operations
+     * cluster. You can also move leaders and throttle clients, because these faults need only an admin client. Operations
      * on processes, disks or network links throw an {@link UnsupportedOperationException} and change nothing. {@link #close()} undoes any
      * injected faults that are still active, and disconnects. It never stops a node.
      *
@@ -132,9 +132,9 @@ public interface TestCluster extends AutoCloseable {
     TestNode node(int nodeId);
 
     /**
-     * Adds a node and waits until it is ready: a broker is registered and unfenced, and a controller is fetching the metadata log. In a
-     * dynamic quorum, a new controller is an observer until you call {@code Admin.addRaftVoter}. In a ZooKeeper cluster, you can add a
-     * controller to prepare for a migration to KRaft; see {@link #placeNode}.
+     * Adds a node and waits until it is ready. A broker is ready when it is registered and unfenced. A controller is ready when it is
+     * fetching the metadata log. In a dynamic quorum, a new controller is an observer until you call {@code Admin.addRaftVoter}. In a
+     * ZooKeeper cluster, you can add a controller to prepare for a migration to KRaft; see {@link #placeNode}.
      *
      * @param spec the node
      * @return the running node
@@ -179,7 +179,7 @@ public interface TestCluster extends AutoCloseable {
     void kill(int... nodeIds);
 
     /**
-     * Freezes nodes: their connections stay open, but they do not respond. A paused node is still {@link
+     * Freezes nodes: their connections stay open, but the nodes do not respond. A paused node is still {@link
      * NodeState#RUNNING}. Ignores nodes that are not running. May be called while another thread waits for nodes to
      * start.
      *
@@ -260,7 +260,7 @@ public interface TestCluster extends AutoCloseable {
     /**
      * Returns the proxied network links of a cluster that was built with {@link TestClusterBuilder#links()}.
      *
-     * @return the links, closed with the cluster
+     * @return the links; closing the cluster also closes them
      * @throws IllegalStateException if the nodes are connected directly
      */
     Links links();
@@ -276,7 +276,7 @@ public interface TestCluster extends AutoCloseable {
     void keepFiles();
 
     /**
-     * Kills all nodes and deletes their files, if the test {@linkplain #isOwn owns} the nodes. A second call does nothing.
+     * If the test {@linkplain #isOwn owns} the nodes, this method kills them all and deletes their files. A second call does nothing.
      */
     @Override
     void close();

@@ -37,8 +37,8 @@ public final class FaultScheduleBuilder {
     }
 
     /**
-     * Sets how many nodes may be affected at once. A node counts as affected until the cluster has recovered from its fault. The default is
-     * 1, which a three-node cluster survives without losing acknowledged records.
+     * Sets how many nodes may be affected at once. A node counts as affected until the cluster has recovered from the fault on that node.
+     * The default is 1. A three-node cluster survives one affected node without losing acknowledged records.
      *
      * @param nodes the maximum number of affected nodes; must be at least 1
      * @return this builder

@@ -21,8 +21,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the throughput of one producer, like {@code kafka-producer-perf-test}. It sends a fixed number of equally sized records of
- * random bytes as fast as possible, and measures the latency of each from send to acknowledgement.
+ * Measures the throughput of one producer, like {@code kafka-producer-perf-test}. The probe sends a fixed number of equally sized records
+ * of random bytes as fast as possible, and measures the latency of each record from send to acknowledgement.
  *
  * <pre>{@code
  * ThroughputProbe probe = ThroughputProbe.builder(cluster.clientConfig(), "orders").records(100_000).build();

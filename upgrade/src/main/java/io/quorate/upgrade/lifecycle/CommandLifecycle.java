@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}.
  * Each substituted value must be a single word that is safe to pass to a shell; otherwise the operation fails.
  *
- * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}. A command
- * that rejects the caller because the host has already seen a higher token must exit with 75. Its last output line must then be
+ * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}. If a command
+ * rejects the caller because the host has already seen a higher token, the command must exit with 75. Its last output line must then be
  * {@code runId/token}, with the values of the run that used the higher token. Any other exit code is a failure.
  *
  * <p>A host may become unreachable between the stop and the start of its node. Quorate assumes that this has happened if a command exits

@@ -68,8 +68,8 @@ public record MigrationSigns(
     }
 
     /**
-     * {@return the reasons why the phase is unknown} Either nodes contradict each other, or they did not respond. The list is empty if
-     * {@link #phase()} is known.
+     * {@return the reasons why the phase is unknown} The phase is unknown if nodes contradict each other or did not respond. The list is
+     * empty if {@link #phase()} is known.
      */
     public List<String> doubts() {
         List<String> doubts = new ArrayList<>(unseen);
