@@ -6,7 +6,7 @@ import io.quorate.topic.Risk;
 import java.util.List;
 
 /**
- * One difference between a cluster's ACLs, quotas or SCRAM users and the declared policy. A resource, quota entity or user is
+ * One difference between the declared policy and a cluster's ACLs, quotas or SCRAM users. A resource, quota entity or user is
  * <em>owned</em> if its name matches {@link AccessPolicy#owned()}.
  *
  * @param kind the kind of difference
@@ -54,7 +54,7 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         UNDECLARED_USER(Risk.NONE),
         /** The state could not be read: the request was denied, the cluster was unreachable, or the feature is disabled. */
         NOT_READABLE(Risk.IMPOSSIBLE),
-        /** A declared quota is not set, and some clients currently have a higher limit or none. */
+        /** A declared quota is not set, and some clients are currently unlimited or have a higher limit than the declared one. */
         MISSING_LOWER_LIMIT(Risk.AVAILABILITY),
         /**
          * An owned entity has an undeclared quota, and removing it would give some clients a tighter quota. The removal needs

@@ -12,8 +12,8 @@ import java.util.Map;
  *     metadata in ZooKeeper
  * @param protocol the node's {@code inter.broker.protocol.version}. If the node has no such config, the value is unavailable with the
  *     reason {@link Gap.Kind#UNSUPPORTED}
- * @param apis the supported API versions, by API key. They are requested only if {@code supportedFeatures} and {@code protocol} do not
- *     identify the release
+ * @param apis the supported API versions, by API key. If {@code supportedFeatures} or {@code protocol} already identifies a broker's
+ *     release, Quorate does not request that broker's API versions
  */
 public record NodeSoftware(
         int nodeId,

@@ -35,8 +35,8 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * {@return the value, provided that it is complete} {@link Gap.Kind#UNSUPPORTED} gaps, such as the missing list of fenced brokers
-     * before Kafka 4.0, are tolerated, because no retry or ACL would resolve them.
+     * {@return the value, provided that it is complete} This method tolerates {@link Gap.Kind#UNSUPPORTED} gaps, because no retry or ACL
+     * would resolve them. For example, Kafka before 4.0 does not list fenced brokers.
      *
      * @throws ClusterReadException if there is a gap of another kind, or if nothing was read; the exception lists the gaps
      */

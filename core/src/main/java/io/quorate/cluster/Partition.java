@@ -205,7 +205,7 @@ public final class Partition {
         }
 
         /**
-         * Sets the replicas, and discards the target of a reassignment. If not set, there are none.
+         * Sets the replicas, and discards the target replicas of any ongoing reassignment. By default, the partition has no replicas.
          *
          * @param nodeIds the node ids of the replicas, with the preferred leader first
          * @return this builder

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Prometheus alerting rules for the metrics of {@code io.quorate.health.metrics.ClusterMetrics}. Each alert states the problem and the
- * remedy. A cluster that cannot be observed raises its own alert, so missing data is never mistaken for health.
+ * remedy. If a cluster cannot be observed, a separate alert fires, so missing data is never mistaken for health.
  */
 public final class PrometheusRules {
     private static final String FILE = "quorate-alerts.yml";

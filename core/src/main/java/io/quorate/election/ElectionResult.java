@@ -73,8 +73,8 @@ public final class ElectionResult implements OperationResult {
     }
 
     /**
-     * {@return the elections that were refused, failed or could not be confirmed} The list also includes each partition whose replicas were
-     * reordered for the election, if the original order was not restored.
+     * {@return the elections that were refused, failed or could not be confirmed} An unclean election can reorder the replicas of a
+     * partition. If the original order was not restored, the list also includes that partition.
      */
     public List<Gap> failures() {
         return failures;

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * Health findings about brokers.
  *
- * <p>The health check distinguishes a controlled shutdown from a crash by the time at which the broker last fetched the metadata log. A
+ * <p>To distinguish a controlled shutdown from a crash, the health check looks at when the broker last fetched the metadata log. A
  * monitor recognizes a controlled shutdown only if it polls soon after the shutdown, before half of {@code broker.session.timeout.ms} has
  * elapsed.
  *
@@ -39,7 +39,7 @@ public sealed interface BrokerFinding extends HealthFinding {
         SHUT_DOWN("shut down"),
         /** The broker is fenced but fetching the metadata log: it is either starting, or it was shut down in the last few seconds. */
         STARTING("starting or shutting down"),
-        /** The broker hosts replicas or is expected, but the cluster does not list it. */
+        /** The cluster does not list the broker, although the broker hosts replicas or the {@link HealthPolicy} expects it. */
         NOT_REGISTERED("not registered");
 
         private final String words;

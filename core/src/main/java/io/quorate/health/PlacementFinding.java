@@ -12,7 +12,7 @@ public sealed interface PlacementFinding extends HealthFinding {
      * The replicas of some partitions span fewer racks than they could.
      *
      * @param partitions the affected partitions
-     * @param racks how many racks the brokers are in
+     * @param racks the number of racks across all brokers of the cluster
      */
     record RackUnsafe(List<TopicPartition> partitions, int racks) implements PlacementFinding {
         /** Copies the partitions. */

@@ -121,8 +121,8 @@ public sealed interface SightFinding extends HealthFinding {
 
     /**
      * Some state is never available on this cluster: the Kafka release does not report it, kafka-clients is too old to request it, or the
-     * {@link HealthPolicy} ignores it. Topic configs that the principal may not read are also reported here, as long as all replicas of the
-     * topic are in sync.
+     * {@link HealthPolicy} ignores it. If all replicas of a topic are in sync and the principal is denied access to the topic's configs,
+     * this finding also reports those configs.
      *
      * @param gaps the unavailable state
      * @param severity the severity of the finding, which is a warning if the health status depends on any of the unavailable state

@@ -267,7 +267,7 @@ public final class KafkaVersionProbe {
          * is queried through {@code Admin} only.
          *
          * @param nodeId the node
-         * @param endpoint any of its listeners; a controller listener for a controller
+         * @param endpoint the address of one of the node's listeners. If the node is a controller, use a controller listener
          * @return this builder
          */
         public Builder endpoint(int nodeId, Endpoint endpoint) {

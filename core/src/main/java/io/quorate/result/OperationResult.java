@@ -16,7 +16,7 @@ public interface OperationResult {
     /** {@return whether the operation reached its goal; {@code false} if it was refused, failed, or is only partly done} */
     boolean isSuccess();
 
-    /** {@return human-readable text: what was done, and for each failure the reason, as the broker gave it} */
+    /** {@return human-readable text that says what was done and gives the broker's reason for each failure} */
     String describe();
 
     /**

@@ -97,10 +97,10 @@ public final class ClusterTopology {
     }
 
     /**
-     * Derives the topology of a running cluster from what its brokers report: nodes, roles, racks, the listener that was used to connect,
-     * the quorum and the durability defaults. The result omits secrets, controller-only settings, and listeners that serve clients in other
-     * networks. Therefore, do not generate files from it. Instead, call {@link #changeFrom} on a declared topology, and pass the result of
-     * this method as the argument.
+     * Derives the topology of a running cluster from what its brokers report: nodes, roles, racks, the quorum, the durability defaults, and
+     * the listener that the admin client used. The result omits secrets, controller-only settings, and listeners that serve clients in
+     * other networks. Therefore, do not generate files from it. Instead, call {@link #changeFrom} on a declared topology, and pass the
+     * result of this method as the argument.
      *
      * @param state the observed state, with brokers, quorum, features and broker configs
      * @return the topology
@@ -265,8 +265,8 @@ public final class ClusterTopology {
      *
      * @param namespace the Kubernetes namespace
      * @return the new topology
-     * @throws IllegalArgumentException if a rack cannot be part of a Kubernetes resource name, or if a node is known to run at an address
-     *     other than the DNS name of its pod
+     * @throws IllegalArgumentException if a rack's name cannot be part of a Kubernetes resource name, or if a node is known to run at an
+     *     address other than the DNS name of its pod
      */
     public ClusterTopology inPods(String namespace) {
         return Pods.withHosts(this, namespace);
@@ -336,7 +336,7 @@ public final class ClusterTopology {
      * fewest nodes of its role.
      *
      * @param predecessor the cluster as it is now, usually {@code quorate.topology()}. You can also pass a declared topology or the
-     *     {@link TopologyChange#topology()} of the last change, but these do not reflect later changes in the cluster
+     *     {@link TopologyChange#topology()} of the last change. However, neither reflects changes made to the cluster since then
      * @return the change; it has no steps if the cluster already matches
      * @throws IllegalArgumentException if the change cannot be made safely; the message lists every reason, with its remedy
      */
@@ -354,8 +354,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal method that checks that the initial voters named in generated files cannot bootstrap a second quorum in a running cluster.
-     * This method is public only because another Quorate package uses it.
+     * Internal check of the initial voters in generated files. These voters must not be able to bootstrap a second quorum in a running
+     * cluster. This method is public only because another Quorate package uses it.
      *
      * @throws IllegalArgumentException if this topology was read from a running cluster, and controllers were then added to the topology
      */

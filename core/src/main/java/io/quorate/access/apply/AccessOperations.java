@@ -86,8 +86,8 @@ public final class AccessOperations {
     }
 
     /**
-     * Specifies the caller, which is the principal that the admin client logs in as, so that no change locks that principal out. This is
-     * necessary because Kafka does not tell a client its own principal.
+     * Names the caller, so that no change locks the caller out. The caller is the principal of the admin client. You must name it because
+     * Kafka does not tell a client its own principal.
      *
      * @param who the principal that the client logs in as
      * @return a copy that protects that caller
@@ -139,9 +139,9 @@ public final class AccessOperations {
     }
 
     /**
-     * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for its principal. For
-     * each principal and resource, at least one of the given ACLs must exist. Otherwise, applying the plan reports a failure, so that a
-     * misspelled name is not mistaken for revoked access.
+     * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for the ACL's
+     * principal. For each principal and resource, at least one of the given ACLs must exist. Otherwise, applying the plan reports a
+     * failure, so that a misspelled name is not mistaken for revoked access.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept
@@ -194,8 +194,8 @@ public final class AccessOperations {
      * requested changes.
      *
      * @param plan the plan from {@link #planAdd} or {@code planRemove}
-     * @return a success if nothing was left out, and every step was done and read back
-     * @throws IllegalArgumentException if it was planned for another cluster
+     * @return a success if nothing was left out, every step was applied, and a subsequent read confirmed the changes
+     * @throws IllegalArgumentException if the plan was made for another cluster
      */
     public OperationResult apply(AccessChanges plan) {
         return reconciler().applyAndConfirm(plan);
@@ -252,8 +252,8 @@ public final class AccessOperations {
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism
-     * @param accepted the risks that you accept. {@link Risk#AVAILABILITY} is needed if brokers might be using this credential to log in
-     *     and their users were not named with {@link #brokersLogInAs}
+     * @param accepted the risks that you accept. If you have not named the brokers' users with {@link #brokersLogInAs}, and brokers might
+     *     log in with this credential, you must pass {@link Risk#AVAILABILITY}
      * @return a success if the credential existed and is no longer listed
      * @throws IllegalArgumentException if the name is blank or the mechanism unknown
      */

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param plan the plan
  * @param steps the result of each write step, in order
- * @param outdated the reasons why the plan no longer matches the target; if there are any, nothing was written
+ * @param outdated the reasons why the plan no longer matches the target cluster; if there are any, nothing was written
  */
 public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<String> outdated)
         implements OperationResult {

@@ -62,10 +62,10 @@ public final class RecordDeletionPlan implements Plan {
      *
      * @param groupId the group id
      * @param partition the partition
-     * @param commit its committed offset; empty if the group reads the topic but has not committed an offset for this partition
-     * @param unread how many of the deleted offsets it has not read
-     * @param needsMove whether its committed offset would be out of range, so that {@code auto.offset.reset} decides where it resumes. This
-     *     is {@code false} for a share group, because the brokers advance its start offset
+     * @param commit the group's committed offset; empty if the group reads the topic but has not committed an offset for this partition
+     * @param unread how many of the deleted offsets the group has not read
+     * @param needsMove whether the committed offset would be out of range. If so, {@code auto.offset.reset} decides where the group
+     *     resumes. The value is {@code false} for a share group, because the brokers advance its start offset
      */
     public record AffectedGroup(
             String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}

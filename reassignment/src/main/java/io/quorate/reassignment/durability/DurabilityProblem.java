@@ -139,8 +139,8 @@ public sealed interface DurabilityProblem extends Finding {
      * A partition has no leader, so it cannot be copied.
      *
      * @param partition the partition
-     * @param candidates the brokers that could lead the partition, one of which must come back. These are the eligible leader replicas
-     *     (ELR). If the ELR is empty, the last known ELR is used. If both are empty, the ISR is used
+     * @param candidates the brokers that could lead the partition. One of these brokers must come back. They are the eligible leader
+     *     replicas (ELR). If the ELR is empty, the last known ELR is used. If both are empty, the ISR is used
      */
     record OfflinePartition(TopicPartition partition, List<Integer> candidates) implements DurabilityProblem {
         /** Copies the ids. */

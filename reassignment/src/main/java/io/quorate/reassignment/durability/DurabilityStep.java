@@ -128,7 +128,7 @@ public sealed interface DurabilityStep
     }
 
     /**
-     * Adds a controller as a voter once it has caught up with the metadata log. Requires Kafka 3.9 or later (KIP-853).
+     * Adds a controller as a voter after the controller has caught up with the metadata log. Requires Kafka 3.9 or later (KIP-853).
      *
      * @param nodeId the controller
      * @param directoryId the id of its metadata log directory

@@ -16,7 +16,8 @@ public interface NodeStepHandler<R> {
     R addVoter(DurabilityStep.AddVoter step);
 
     /**
-     * Replaces the voter entry of a controller that has a new disk. The default implementation calls {@link #addVoter} for the new disk.
+     * Replaces the voter entry of a controller that has a new disk. The default implementation passes {@link ReplaceVoter#successor()} to
+     * {@link #addVoter}.
      *
      * @param step the step
      * @return the handler's result

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A handle to a running durability plan, which you can use to wait for the run or to cancel it. Thread-safe. */
+/** A handle to a running durability plan. Use the handle to wait for the run or to cancel it. Thread-safe. */
 public final class DurabilityExecution implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityExecution.class);
 

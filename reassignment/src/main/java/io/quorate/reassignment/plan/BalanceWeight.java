@@ -6,7 +6,7 @@ public enum BalanceWeight {
     /** The number of replicas. */
     COUNT,
     /**
-     * The total size of the replicas. The total on each broker may deviate from the mean by up to the fraction that is set with
+     * The total size of the replicas. The total on each broker may deviate from that broker's share by up to the fraction that is set with
      * {@link ReassignmentRequest.Builder#byteTolerance(double)}.
      */
     BYTES

@@ -15,7 +15,8 @@ import java.util.Optional;
  * saving time is therefore an hour shorter or longer. Immutable.
  *
  * <p>Leader elections, moves that repair a partition, and the steps of a {@link io.quorate.reassignment.durability.DurabilityPlan} also
- * wait for the window to open. The timeout for a run that makes no progress does not include this wait.
+ * wait for the window to open. This wait does not count towards the
+ * {@linkplain io.quorate.reassignment.execute.ReassignmentExecutor.Builder#stallTimeout stall timeout}.
  *
  * <p>Running copies are throttled outside the window even if the run has no throttle of its own. A window therefore needs the same ACLs as
  * a throttled move. If an existing follower of a moving partition falls out of sync, the window's throttle also applies to that follower.
@@ -60,8 +61,8 @@ public final class TimeWindow {
      * {@linkplain io.quorate.reassignment.execute.ReassignmentExecutor.Builder#lowestThrottle executor's lowest throttle}, which is 1 MB/s
      * unless you change it. A run whose own throttle is lower keeps its own throttle.
      *
-     * @param rate how much each broker may send and receive. A copy falls behind if this rate is below its partition's write rate times the
-     *     replication factor
+     * @param rate how much each broker may send and receive. If this rate is below a partition's write rate multiplied by the replication
+     *     factor, the copy of that partition falls behind
      * @return a window with the same hours and this rate
      */
     public TimeWindow throttleOutside(DataRate rate) {

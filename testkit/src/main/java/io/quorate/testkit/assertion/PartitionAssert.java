@@ -89,7 +89,7 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
     }
 
     /**
-     * Verifies that the partition has a leader and all of its replicas in sync.
+     * Verifies that the partition has a leader, and that all replicas are in sync.
      *
      * @return this
      */

@@ -72,7 +72,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets the jars that the nodes run, instead of a {@link #version}.
+     * Sets the jars that the nodes run. Call either this method or {@link #version}, but not both.
      *
      * @param newDistribution the Kafka to run
      * @return this builder
@@ -98,8 +98,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets whether nodes have both roles, have one role, or are ZooKeeper brokers. By default, each node is both a broker and a controller.
-     * If any node runs a release before 3.3, the default is ZooKeeper brokers instead.
+     * Chooses between combined nodes, separate brokers and controllers, and ZooKeeper brokers. By default, each node is both a broker and a
+     * controller. If any node runs a release before 3.3, the default is ZooKeeper brokers instead.
      *
      * @param newLayout the layout
      * @return this builder
@@ -223,8 +223,9 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Puts a proxy in this JVM in front of every listener, so that links can be cut, delayed and reset. The proxy adds a few microseconds
-     * to each request. On systems other than Linux, each node needs a loopback alias. By default, nodes and clients connect directly.
+     * Puts a proxy in front of every listener, so that connections can be cut, delayed and reset. The proxy runs in this JVM and adds a few
+     * microseconds to each request. On systems other than Linux, each node needs a loopback alias. By default, nodes and clients connect
+     * directly.
      *
      * @return this builder
      */
@@ -308,9 +309,10 @@ public final class TestClusterBuilder {
      * concurrent test, or a test that needs a different release or different settings, gets a separate cluster.
      *
      * <p>{@link TestCluster#close()} undoes any injected faults that are still active, and leaves the nodes running. The nodes exit ten
-     * minutes after the last use, or within seconds if the JVM that is using them is killed. The cluster is stopped by {@code close()},
-     * instead of being left running, if the test added, stopped, configured or upgraded a node, or if the cluster's files are to be
-     * {@linkplain TestCluster#keepFiles() kept}. The JUnit extensions keep the files when a test fails.
+     * minutes after the last use. If a JVM is killed while it uses the nodes, they exit within seconds. If the test added, stopped,
+     * configured or upgraded a node, {@code close()} stops the cluster. If the cluster's files are to be
+     * {@linkplain TestCluster#keepFiles() kept}, {@code close()} also stops the cluster. The JUnit extensions keep the files when a test
+     * fails.
      *
      * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster. A cluster is eligible if it uses KRaft,
      * runs as child processes, and is built without {@link #links()}, {@link #directory} or {@link #clusterId}.

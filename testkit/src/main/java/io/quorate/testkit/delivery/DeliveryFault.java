@@ -49,9 +49,9 @@ public enum DeliveryFault {
      */
     LOST_COMMIT,
     /**
-     * Writes one out of every two items in a transaction, and then aborts that transaction. The aborted items must not reach the output.
-     * Needs {@link DeliveryCheck#inputTopic}. This fault runs only if you select it with {@link DeliveryCheck#faults}, because it matters
-     * only for topics with transactional producers.
+     * Aborts half of the items. The check writes each of these items in its own transaction, and then aborts that transaction. The aborted
+     * items must not reach the output. Needs {@link DeliveryCheck#inputTopic}. This fault runs only if you select it with
+     * {@link DeliveryCheck#faults}, because it matters only for topics with transactional producers.
      */
     ABORTED_TRANSACTIONS,
     /**
@@ -78,10 +78,10 @@ public enum DeliveryFault {
      */
     CRASH_WHILE_SENDS_HANG,
     /**
-     * Submits a burst of items, sends the application SIGTERM while it processes them, and starts the application again. A process that is
-     * still running 30 seconds after SIGTERM gets SIGKILL. With {@link DeliveryCheck#allowSecondInstance}, the new instance starts before
-     * the old instance is stopped. This fault needs {@link DeliveryCheck#application} and an operating system that has SIGTERM. Otherwise
-     * it is skipped, even if you select it.
+     * Submits a burst of items, and sends SIGTERM while the application processes those items. The check then starts the application again.
+     * A process that is still running 30 seconds after SIGTERM gets SIGKILL. With {@link DeliveryCheck#allowSecondInstance}, the new
+     * instance starts before the old instance is stopped. This fault needs {@link DeliveryCheck#application} and an operating system that
+     * has SIGTERM. Otherwise it is skipped, even if you select it.
      */
     REDEPLOY_APPLICATION
 }

@@ -180,9 +180,9 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Shifts a node's wall clock ({@link System#currentTimeMillis}). The clock rate and {@link System#nanoTime} are unaffected. This
-     * attaches an agent to the process, so the test must run on a JDK with the {@code jdk.attach} module. Restarting the node resets its
-     * clock.
+     * Shifts a node's wall clock ({@link System#currentTimeMillis}). The clock rate and {@link System#nanoTime} are unaffected. This method
+     * attaches a Java agent to the node's process, so the test must run on a JDK with the {@code jdk.attach} module. Restarting the node
+     * resets its clock.
      *
      * @param target the node
      * @param offset the amount to shift by; negative for the past
@@ -197,10 +197,10 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Moves the leadership of all partitions that a node leads to other in-sync replicas. To clients this looks like a controlled shutdown,
-     * but the node keeps running. This method reorders the replicas with {@code alterPartitionReassignments} and then calls
-     * {@code electLeaders}. It uses only the admin client, so it also works on clusters from {@link TestCluster#connect}. Requires Kafka
-     * 2.4 or later.
+     * Moves partition leadership away from a node. For each partition that the node leads, another in-sync replica takes over. To clients
+     * this looks like a controlled shutdown, but the node keeps running. This method reorders the replicas with
+     * {@code alterPartitionReassignments} and then calls {@code electLeaders}. It uses only the admin client, so it also works on clusters
+     * from {@link TestCluster#connect}. Requires Kafka 2.4 or later.
      *
      * @param target the node
      * @return the fault; closing it restores the replica order and the preferred leaders

@@ -205,11 +205,11 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Waits until a record sent after this call has been acknowledged for every partition. Call it after a fault, so that the report covers
-     * the outage and the recovery.
+     * Waits until every partition has a new acknowledged record. Only records sent after this call count as new. Call this method after a
+     * fault, so that the report covers the outage and the recovery.
      *
      * @param timeout how long to wait
-     * @throws WorkloadException if no record is acknowledged for some partition in that time, or if the thread is interrupted; the workload
+     * @throws WorkloadException if a partition still lacks such a record after the timeout, or if the thread is interrupted; the workload
      *     keeps running
      */
     public void awaitTraffic(Duration timeout) {
@@ -305,7 +305,7 @@ public final class Workload implements AutoCloseable {
      * {@link StreamsProperties}, or any other application that uses a consumer group. The application must be running or have finished, and
      * it must copy each value unchanged. For an application that transforms values, use {@code DeliveryCheck}.
      *
-     * @param applicationId the application's group id, whose committed offsets indicate its progress
+     * @param applicationId the application's group id. The group's committed offsets indicate the application's progress
      * @param topic the output topic, which is read from the beginning with {@code read_committed}
      * @param atMost the maximum time for the application to finish copying and for this method to read the output topic
      * @return the report

@@ -7,8 +7,8 @@ import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 
 /**
- * Restarts every node of a cluster without changing its version, for example to apply a new configuration, JVM or machine image. It uses
- * the same safety checks, journal and crash recovery as an upgrade.
+ * Restarts every node of a cluster, for example to apply a new configuration, JVM or machine image. The Kafka version does not change. The
+ * restart uses the same safety checks, journal and crash recovery as an upgrade.
  */
 public final class RollingRestart {
     private final RollingUpgradeCoordinator coordinator;

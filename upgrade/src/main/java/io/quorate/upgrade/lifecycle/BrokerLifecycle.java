@@ -37,8 +37,8 @@ public interface BrokerLifecycle {
     NodeStatus status(int nodeId);
 
     /**
-     * Stops the process that the request identifies, and returns once its exit is confirmed. Returns immediately if it has already exited,
-     * even if another process has replaced it.
+     * Stops the process that the request identifies, and returns once its exit is confirmed. If that process has already exited, this
+     * method returns immediately, even if the node now runs another process.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -62,7 +62,7 @@ public interface BrokerLifecycle {
     void install(Fence fence, int nodeId, KafkaVersion version);
 
     /**
-     * Changes the static configuration for the node's next start, and returns once it is written.
+     * Changes the static configuration for the node's next start, and returns once the configuration is written.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -73,8 +73,8 @@ public interface BrokerLifecycle {
     void applyConfig(Fence fence, int nodeId, ConfigChange change);
 
     /**
-     * Starts the installed release, unless the node is already running. Returns once the process exists; the coordinator then waits for it
-     * to join the cluster, and handles the case where the process exits before it joins.
+     * Starts the installed release, unless the node is already running. Returns once the process exists. The coordinator then waits for the
+     * node to join the cluster. If the process exits before the node joins, the coordinator handles that failure.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -91,8 +91,8 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns the id of the cluster that the node's storage was formatted for, from its {@code meta.properties}. Changes nothing. If a
-     * controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} of kind {@code FAILED}. The rollback of a
+     * Returns the cluster id from the node's {@code meta.properties}. The node's storage was formatted for that cluster. Changes nothing.
+     * If a controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} of kind {@code FAILED}. The rollback of a
      * ZooKeeper-to-KRaft migration then does not start that controller.
      *
      * @param nodeId the node id
@@ -272,7 +272,8 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Saves a copy of a node's static configuration, secrets included, on the node. Does nothing if a copy with that name exists.
+     * Saves a copy of a node's static configuration. The copy includes secrets and stays on the node. If a copy with the given name exists,
+     * this method does nothing.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -285,7 +286,7 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Restores a configuration that {@link #keepSettings} saved, for the node's next start.
+     * Restores a configuration that {@link #keepSettings} saved. The node uses that configuration at its next start.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id

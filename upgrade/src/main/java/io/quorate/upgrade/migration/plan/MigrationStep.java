@@ -37,7 +37,8 @@ public enum MigrationStep {
     }
 
     /**
-     * Returns the next step towards the dual-write phase, in which no broker uses ZooKeeper but the controllers still write to it.
+     * Returns the next step towards the dual-write phase. In that phase, no broker uses ZooKeeper. The controllers still write to
+     * ZooKeeper.
      *
      * @param signs the migration state that each node reports
      * @param phase the phase derived from {@code signs}
