@@ -28,18 +28,18 @@ import org.apache.kafka.common.acl.AclBinding;
  * build a plan from a filtered or copied list, this information is lost. {@link #waiting} then checks the steps only against each other,
  * and assumes that you have given every consent.
  *
- * <p>While the plan is being applied, a principal must never gain a permission that it did not have before and that the policy does not
- * declare. This rule takes wildcard principals and hosts, prefixes and implied operations into account. The rule is checked during
- * planning, and again before each write:
+ * <p>While the plan is being applied, a principal may have only its earlier permissions and the permissions that the policy declares. This
+ * rule takes wildcard principals and hosts, prefixes and implied operations into account. The rule is checked during planning, and again
+ * before each write:
  *
  * <ul>
  *   <li>If the policy declares DENY ACLs that restrict a new ALLOW, they must exist before the ALLOW is created. If a creation fails,
  *       nothing is removed.
  *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, they must exist before the old ALLOW is removed.
  *   <li>If the policy declares DENY ACLs that replace an old DENY, they must exist before the old DENY is removed. Any undeclared ALLOW
- *       that the DENY restricts must be removed first. If such an ALLOW is on a resource that the policy does not
- *       {@linkplain io.quorate.topic.Ownership own}, the DENY is not removed, and is reported as undeclared. If you want the DENY, declare
- *       it in the policy. Otherwise, declare an ALLOW for the access that it denies, so that the DENY can be removed.
+ *       that the old DENY restricts must be removed first. If such an ALLOW is on a resource that the policy does not
+ *       {@linkplain io.quorate.topic.Ownership own}, the old DENY stays, and is reported as undeclared. If you want to keep that DENY,
+ *       declare it in the policy. If you want that DENY to be removed, declare an ALLOW for the denied access.
  *   <li>If {@code allow.everyone.if.no.acl.found} is set or cannot be read, a resource without ACLs may be open to everyone. The last
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If no ACLs are
  *       declared, the removal needs a consent for the resource.

@@ -17,13 +17,13 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Internal, public only for another package of Quorate. Describes whether changing {@code min.insync.replicas} now would clear eligible
- * leader replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR when that config is written. A partition that is waiting
- * for an eligible replica to return then stays offline until an unclean election, which loses records. Quorate checks for this risk before
- * every such write.
+ * leader replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR when that config is written. If a partition is waiting
+ * for an eligible replica at that moment, the partition stays offline until an unclean election, which loses records. Quorate checks for
+ * this risk before every such write.
  *
  * <p>The rules come from {@code ConfigurationControlManager.createClearElrRecordsAsNeeded} in Kafka 4.3.1. Writing the config on a topic
- * clears the ELR of that topic, unless the same value is already set on the topic. Writing it on a broker or as the cluster-wide default
- * clears the ELR of every topic. That happens even if the value does not change, and even for topics that override the value. If
+ * clears the ELR of that topic, unless the same value is already set on the topic. Writing the config on a broker or as the cluster-wide
+ * default clears the ELR of every topic. That happens even if the value does not change, and even for topics that override the value. If
  * {@code eligible.leader.replicas.version} is lowered to 0, the next change of a partition clears its ELR. A partition with its full ISR
  * has no ELR, so it has none to lose.
  *

@@ -79,7 +79,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return an instance that the caller must close} It is simpler to use {@code Quorate.claims()}.
+     * {@return an instance that the caller must close} {@code Quorate.claims()} is a simpler alternative to this method.
      * @param admin a client of the cluster
      * @param settings client settings of the same cluster; if null, the instance cannot read claims
      * @param callTimeout the timeout of each call
@@ -199,7 +199,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Claims nodes, for example to replace a disk. No other tool moves their replicas, unregisters them, or restarts any node meanwhile.
+     * Claims the given nodes, for example to replace a disk. While the claim is held, no other tool unregisters these nodes or moves their
+     * replicas. Other tools also cannot restart any node of the cluster.
      *
      * @param nodeIds the ids of the nodes to claim; at least one
      * @param purpose a human-readable reason for the claim
@@ -258,7 +259,7 @@ public final class Claims implements AutoCloseable {
         STOP,
         /** Starts the nodes. Conflicts with claims on the same nodes, but proceeds if claims are unreadable. */
         START,
-        /** Starts nodes that the run left stopped. Never blocked by a claim. */
+        /** Starts nodes that are still down after the run stopped them. Never blocked by a claim. */
         RECOVER
     }
 

@@ -122,7 +122,7 @@ public final class ClusterState {
         return topicVisibility;
     }
 
-    /** {@return a gap if the cluster does not report the replicas of at least one topic; see {@link Topic#replicaGap()}} */
+    /** {@return a gap if there is a topic whose replicas the cluster does not report; see {@link Topic#replicaGap()}} */
     public Optional<Gap> replicaGap() {
         return topics.orElse(Map.of()).values().stream()
                 .flatMap(topic -> topic.replicaGap().stream())
@@ -140,8 +140,8 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the topic defaults that are set in the brokers' properties files, even if they are overridden by a dynamic config. They are
-     * not part of {@link #toJson()}.
+     * Returns the topic defaults that are set in the brokers' properties files. A default is included even if a dynamic config overrides
+     * it. These defaults are not part of {@link #toJson()}.
      *
      * @return the configs by node id. If a broker is missing, the gaps of {@link #brokerConfigs()} give the reason
      */
@@ -197,7 +197,7 @@ public final class ClusterState {
                         "claims", gap.kind(), "it is not known whether the cluster uses them: " + gap.describe()));
     }
 
-    /** {@return whether the topic {@link Claim#TOPIC} was listed, or is known to exist but is hidden from the principal} */
+    /** {@return whether the topic {@link Claim#TOPIC} is known to exist, even if that topic is hidden from the principal} */
     public boolean usesClaims() {
         return topic(Claim.TOPIC).isPresent()
                 || topicVisibility.hiddenTopics().contains(Claim.TOPIC)

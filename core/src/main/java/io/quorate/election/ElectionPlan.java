@@ -49,10 +49,10 @@ public final class ElectionPlan implements Plan {
      *
      * @param partition the partition
      * @param leader the id of the broker that would become the leader
-     * @param sizes the bytes in the log of each online replica whose size is known, by broker id; retention and compaction change these
-     *     sizes, so the largest log need not have the newest records
+     * @param sizes the log size of each online replica in bytes, by broker id. Unknown sizes are omitted. Retention and compaction change
+     *     these sizes, so the largest log need not have the newest records
      * @param startFirst the brokers that would lead without an unclean election if they were started. These are the ISR and the eligible
-     *     leader replicas, all of which have every committed record. If there are no such replicas, the list contains the last known
+     *     leader replicas, all of which have every committed record. If both sets are empty, the list contains the last known
      *     leader, which may have lost unflushed records
      */
     public record Choice(TopicPartition partition, int leader, Map<Integer, Long> sizes, List<Integer> startFirst) {

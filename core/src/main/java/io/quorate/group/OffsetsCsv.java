@@ -22,8 +22,8 @@ import org.apache.kafka.common.TopicPartition;
  * several. A file is limited to 256 MiB, and a row to 1,048,576 characters. Semicolons and tabs are also accepted as separators, because
  * spreadsheets may use them.
  *
- * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is skipped only if it cannot be
- * mistaken for a damaged data row. Otherwise, it is reported as an error. For example, in a file without a header, a title that is a single
+ * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is normally skipped. If the
+ * title could be a damaged data row, the title is reported as an error. For example, in a file without a header, a title that is a single
  * word or contains a number is an error.
  */
 public final class OffsetsCsv {
@@ -71,7 +71,7 @@ public final class OffsetsCsv {
      * @param plan the plan
      * @return lines of {@code topic,partition,offset}
      * @throws IllegalArgumentException if the plan is refused for a reason other than active members. Also thrown if the export could be
-     *     incomplete, because a group may have committed offsets in topics that the principal may not describe
+     *     incomplete, because a group may have committed offsets in topics that the principal is not authorized to describe
      */
     public static String of(ResetPlan plan) {
         return lines(plan, "");
@@ -83,7 +83,7 @@ public final class OffsetsCsv {
      * @param plans the plans
      * @return lines of {@code group,topic,partition,offset}
      * @throws IllegalArgumentException if a plan is refused for a reason other than active members. Also thrown if the export could be
-     *     incomplete, because a group may have committed offsets in topics that the principal may not describe
+     *     incomplete, because a group may have committed offsets in topics that the principal is not authorized to describe
      */
     public static String of(List<ResetPlan> plans) {
         return plans.stream()

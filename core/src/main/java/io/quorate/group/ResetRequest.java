@@ -180,9 +180,9 @@ public final class ResetRequest {
         }
 
         /**
-         * Selects all partitions of these topics. If neither topics nor partitions are set, the reset covers the partitions that have
-         * committed offsets, or the partitions listed in a {@link ResetTarget.Offsets} target. An empty set selects nothing, and a plan
-         * that selects nothing is refused.
+         * Selects all partitions of these topics. If neither topics nor partitions are set, the target determines the selection. A
+         * {@link ResetTarget.Offsets} target selects the partitions that it lists. Any other target selects the partitions that have
+         * committed offsets. An empty set selects nothing, and a plan that selects nothing is refused.
          *
          * @param names the topics
          * @return this builder
@@ -219,7 +219,7 @@ public final class ResetRequest {
         }
 
         /**
-         * Allows the reset to create the group, as an empty classic group, if it does not exist. By default, such a reset is refused,
+         * Allows the reset to create a missing group as an empty classic group. By default, the reset of a missing group is refused,
          * because Kafka would create a group for a misspelled name.
          *
          * @return this builder

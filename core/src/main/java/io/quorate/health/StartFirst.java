@@ -4,11 +4,11 @@ package io.quorate.health;
 import io.quorate.internal.text.Text;
 
 /**
- * A broker to start so that partitions get a leader again.
+ * A broker that you should start so that partitions get a leader again.
  *
  * @param nodeId the broker id
- * @param partitions the number of partitions that get a leader when this broker starts. A partition is not counted if it is already
- *     recovered by a broker that comes earlier in {@link PartitionFinding.Offline#startFirst()}
+ * @param partitions the number of partitions that get a leader when this broker starts. If an earlier broker in
+ *     {@link PartitionFinding.Offline#startFirst()} would recover a partition, that partition is not counted again
  * @param recovery whether the recovery loses records
  * @param online {@code true} if the broker is already running but does not lead the partitions, which suggests a problem with its disk
  *     rather than its process

@@ -129,9 +129,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Starts at the offsets that a consumer group has committed, without joining it or committing. In each partition, the read then starts
-     * with the record at which the group would resume. A partition with records but no committed offset is reported as a gap, because only
-     * the consumers know their {@code auto.offset.reset}. The principal needs DESCRIBE on the group.
+     * Starts at the offsets that a consumer group has committed. The read neither joins the group nor commits offsets. In each partition,
+     * the read starts with the record at which the group would resume. A partition with records but no committed offset is reported as a
+     * gap, because only the consumers know their {@code auto.offset.reset}. The principal needs DESCRIBE on the group.
      *
      * @param groupId the group, which may have members
      * @return the new query
@@ -231,7 +231,8 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Passes records that cannot be deserialized to a handler, and continues. By default, such a record is reported as a gap.
+     * Sets a handler for deserialization failures. If a record cannot be deserialized, the read passes the record to the handler and
+     * continues. By default, such a record is reported as a gap.
      *
      * @param handler receives the raw record and the deserializer's exception
      * @return the new query

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Patterns do not apply to a topic that is declared by name. If several patterns match a topic, all apply. A declaration can list the
- * topic names and prefixes that it manages, which are called its {@linkplain Builder#owned owned} names. Its patterns and rules then apply
- * only to topics with those names. A {@linkplain TopicDrift drift} is a difference between a topic and its declaration. Immutable and
- * thread-safe.
+ * topic names and prefixes that it manages, which are called its {@linkplain Builder#owned owned} names. The declaration's patterns and
+ * rules then apply only to topics with those names. A {@linkplain TopicDrift drift} is a difference between a topic and its declaration.
+ * Immutable and thread-safe.
  */
 public final class TopicPolicies {
     private final List<TopicPolicy> policies;
@@ -155,7 +155,7 @@ public final class TopicPolicies {
     /**
      * Returns a copy with some policies replaced.
      *
-     * @param change returns the replacement for a policy, or the policy itself
+     * @param change a function that returns the replacement for a policy. To keep a policy, return it unchanged
      * @return policies with the same rules and cluster id
      * @throws IllegalArgumentException in the same cases as {@link Builder#build()}
      */
@@ -171,7 +171,7 @@ public final class TopicPolicies {
     /**
      * Returns a copy that reports a violation for each existing topic that has an owned name but is not declared.
      *
-     * @param names the topic names and prefixes that the copy owns. This argument is ignored if these policies already have owned names
+     * @param names the topic names and prefixes that the copy owns. If these policies already have owned names, this argument is ignored
      * @return policies with the same rules and cluster id
      * @throws IllegalArgumentException in the same cases as {@link Builder#build()}
      */
@@ -187,15 +187,15 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy in which a drift is harmful only if it leaves a topic unusable or less durable than declared. Harmful drifts cause
-     * {@code TopicReconciler.require}, the check that an application runs at start-up, to fail. With this option, the previous version of
+     * Returns a copy in which a drift is harmful only if it leaves a topic unusable or less durable than declared. An application runs the
+     * check {@code TopicReconciler.require} at start-up. If a drift is harmful, that check fails. With this option, the previous version of
      * an application can still start after a newer version has, for example, shortened a topic's retention.
      *
-     * <p>The check still fails if a topic is missing, unreachable or recreated, or if access to it is denied. It fails if a topic has fewer
-     * replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy. It fails if a topic's
-     * {@code cleanup.policy} includes {@code compact} although the declared value omits {@code compact}, or includes {@code delete}
-     * although the declared value omits {@code delete}. It also fails for broken co-partitioning, a misspelled config key, and any broken
-     * rule except the rules for names and partition counts. Everything else is a warning, even for an
+     * <p>The check still fails if a topic is missing, unreachable or recreated, or if access to it is denied. The check fails if a topic
+     * has fewer replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy. The check fails if a
+     * topic's {@code cleanup.policy} includes {@code compact} although the declared value omits {@code compact}, or includes {@code delete}
+     * although the declared value omits {@code delete}. The check also fails for broken co-partitioning, a misspelled config key, and any
+     * broken rule except the rules for names and partition counts. Everything else is a warning, even for an
      * {@linkplain TopicPolicy#isExact() exact} policy. For example, too few partitions and a lower {@code max.message.bytes} are only
      * warnings.
      *
@@ -291,7 +291,7 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns whether validating a topic requires its configs, and therefore the DESCRIBE_CONFIGS ACL.
+     * Returns whether validation must read a topic's configs. Reading the configs requires the DESCRIBE_CONFIGS ACL.
      *
      * @param topic the topic name
      * @return {@code true} if a policy or a rule applies to its configs

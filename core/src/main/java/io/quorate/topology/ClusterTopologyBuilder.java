@@ -224,9 +224,9 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Assigns the nodes added so far to racks, round-robin, separately for controllers, brokers and combined nodes. By default, each node
-     * keeps the rack that it was declared with. When you {@linkplain ClusterTopology#changeFrom change an existing cluster}, the nodes that
-     * stay in the cluster keep their current racks.
+     * Assigns a rack to each node that you have added so far. Racks are assigned round-robin, separately for controllers, brokers and
+     * combined nodes. By default, each node keeps the rack that it was declared with. When you
+     * {@linkplain ClusterTopology#changeFrom change an existing cluster}, the nodes that stay in the cluster keep their current racks.
      *
      * @param racks the racks
      * @return this builder

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  *
  * <ol>
  *   <li>Writes with {@code acks=all} continue while each partition keeps {@code min.insync.replicas} of its replicas. If a broker is lost,
- *       writes also need the controller quorum to elect leaders and shrink the ISR.
+ *       writes also need the controller quorum, because the quorum elects leaders and shrinks the ISR.
  *   <li>If the ISR was full before the failure, acknowledged records survive as long as one replica remains. Even if the ISR had shrunk,
  *       acknowledged records survive if fewer than {@code min.insync.replicas} replicas are lost.
  *   <li>The quorum is kept while more than half of the controllers are left.

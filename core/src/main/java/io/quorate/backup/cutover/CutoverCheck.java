@@ -156,8 +156,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Declares the topics with transactional writes. Their records cannot be counted from offsets, because transaction markers also use
-         * offsets. By default, a topic is recognised as transactional only if its log ends with a transaction marker.
+         * Declares which topics receive transactional writes. Their records cannot be counted from offsets, because transaction markers
+         * also use offsets. By default, a topic is recognised as transactional only if its log ends with a transaction marker.
          *
          * @param names the topic names on the source
          * @return this builder
@@ -191,8 +191,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Sets how far behind its source position a group may resume on the target, measured by record timestamps. After the cutover, the
-         * group rereads the records between the two positions. The default is 1 minute.
+         * Sets how far a group's position on the target may be behind its position on the source. The distance is measured by record
+         * timestamps. After the cutover, the group rereads the records between the two positions. The default is 1 minute.
          *
          * @param most the maximum duration; must be positive
          * @return this builder

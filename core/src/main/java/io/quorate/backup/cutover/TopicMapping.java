@@ -7,7 +7,7 @@ public sealed interface TopicMapping {
      * Returns the name that a topic has on the target cluster.
      *
      * @param sourceTopic the topic's name on the source cluster
-     * @return the name of the mirrored topic; a topic name prefix maps to the corresponding prefix on the target
+     * @return the name of the mirrored topic. If you pass a prefix of topic names, the result is the corresponding prefix on the target
      */
     String targetName(String sourceTopic);
 

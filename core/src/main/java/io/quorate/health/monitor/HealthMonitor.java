@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
  * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Once per
  * {@link HealthMonitorBuilder#logDirInterval logDirInterval}, the monitor reads the log dirs and checks whether ACLs hide any topics. Once
  * per {@link HealthMonitorBuilder#configInterval configInterval}, it reads configs, features, open transactions and the upload progress of
- * tiered storage. The reads of transactions and of tiered storage are each repeated at the next poll if they fail or find a problem. While
- * the problem lasts, the pause between these reads increases to a maximum of {@code logDirInterval}.
+ * tiered storage. If the read of transactions or of tiered storage fails or finds a problem, the monitor repeats that read at the next
+ * poll. While the problem lasts, the pause between these reads increases to a maximum of {@code logDirInterval}.
  *
  * <p>A monitor that is limited to {@linkplain HealthMonitorBuilder#topics named topics} reads neither transactions nor tiered storage. At
  * every poll, it reads the principal's permissions on the named topics. It also rereads the configs of each named topic that has an
@@ -174,8 +174,8 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * {@return whether the topics set with {@link HealthMonitorBuilder#topics} can be used, by the rules of {@link TopicReadiness#of}} The
-     * result is empty if the monitor was built without topics. Never waits.
+     * {@return whether the topics that you passed to {@link HealthMonitorBuilder#topics} can be used, by the rules of
+     * {@link TopicReadiness#of}} The result is empty if the monitor was built without topics. Never waits.
      *
      * <p>The status is {@code UNKNOWN} before the first poll, and {@code DOWN} if the cluster is unreachable, the last snapshot is older
      * than three poll intervals, or the monitor is closed.

@@ -79,8 +79,8 @@ public final class TopicDeletion {
      * differs from the one in the plan.
      *
      * <p>The deletion is also refused if a group that reads the topic has become active or has fallen further behind since planning.
-     * Records that were written after planning block the deletion too. However, new records do not block the deletion if the topic's newest
-     * record was less than a minute old at planning time, because in that case the plan has already warned that a producer may be running.
+     * If records were written after planning, they normally block the deletion too. However, if the topic's newest record was less than a
+     * minute old at planning time, the plan has already warned that a producer may be running. New records then do not block the deletion.
      *
      * @param plan the plan
      * @param consents the consents, which must include {@code DATA_LOSS} for the topic even if the topic is empty

@@ -23,7 +23,7 @@ public interface TopicReassignment extends AutoCloseable {
      * @param isDone whether every partition has as many replicas as declared
      * @param describe a human-readable summary of the completed and incomplete changes
      * @param undone the topics that did not reach their declared replication factor, each with the reason. If the map has entries, all
-     *     other topics succeeded. An empty map means either that all topics succeeded, or that it is unknown which ones did
+     *     other topics succeeded. If the map is empty, either all topics succeeded or the results of individual topics are unknown
      */
     record Result(boolean isDone, String describe, Map<String, String> undone) implements OperationResult {
         /** Copies the map. */

@@ -84,21 +84,21 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>After changing a throttle rate or {@code cordoned.log.dirs}, a run waits up to 10 s for the broker to report the new value. If the
  * wait times out, the run continues and adds a warning to {@link ReassignmentResult#facts()}. In that case, check the broker's config
- * before you start another run. Each run saves the values that brokers report and restores them at its end, so the next run could restore
- * an outdated value. {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning about such a timeout, but do not add it to their
- * results.
+ * before you start another run. Each run saves the reported values, and restores those values when it ends. The next run could therefore
+ * restore an outdated value. {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning about such a timeout, but do not add it
+ * to their results.
  *
  * <p>Kafka loses the leader epochs when the leader replica of an empty partition moves to another log dir (KAFKA-15608), so followers
  * cannot fetch until the next record is written. As a workaround, a run hands the leadership to a follower and back. This handover is
- * impossible if no follower is in sync, the partition is being reassigned, or Kafka refuses the request. The run then still completes, and
- * its result lists the partition. A process that is killed during the handover can leave the replicas in a different order.
+ * impossible if no follower is in sync, the partition is being reassigned, or Kafka refuses the request. In those cases, the run still
+ * completes, and its result lists the partition. A process that is killed during the handover can leave the replicas in a different order.
  *
  * <p>If the journal has an unfinished run of another plan, the new run ends the earlier run, which can then never be resumed. The new run
  * takes over the ongoing reassignments that its own plan needs, and cancels the earlier run's other reassignments. To avoid these
  * cancellations, finish the earlier plan first. If the new run has neither a throttle nor a
- * {@linkplain Builder#window(TimeWindow) time window}, it removes the earlier run's throttle. Otherwise, the earlier run's throttle rate
- * applies until the new run sets its own rate. Reassignments that cannot be cancelled safely continue without a throttle, and the result
- * lists them.
+ * {@linkplain Builder#window(TimeWindow) time window}, it removes the earlier run's throttle. If the new run has a throttle or a time
+ * window, the earlier run's throttle rate applies until the new run sets its own rate. Reassignments that cannot be cancelled safely
+ * continue without a throttle, and the result lists them.
  *
  * <p>Without a journal, a run does not remove throttles that earlier runs or other tools have left behind. The result lists such throttles
  * if they apply to the run's brokers, or to reassignments that were in progress when the run started.
@@ -189,7 +189,7 @@ public final class ReassignmentExecutor {
     }
 
     /**
-     * Starts a plan on a new thread, or resumes a run of the same plan that was interrupted. The run changes replicas and leaders, sets
+     * Starts a plan on a new thread, or resumes an interrupted run of the same plan. The run changes replicas and leaders, sets
      * throttle configs temporarily, and sets {@code cordoned.log.dirs} on the brokers that it empties. If the journal has an unfinished run
      * of another plan, the new run takes over the ongoing reassignments that its own plan needs. It cancels the earlier run's other
      * reassignments, and lists them in its result. This method always uses the throttle and time window of this executor. To keep the
@@ -494,8 +494,8 @@ public final class ReassignmentExecutor {
         /**
          * Sets the rate at which each broker may send and receive data for the moves. If not set, nothing is throttled.
          *
-         * @param rate the throttle rate. It must be higher than the write rate of the moving partitions multiplied by their replication
-         *     factor, because traffic to in-sync followers also uses up the leader's throttle
+         * @param rate the throttle rate. It must exceed the product of the moving partitions' write rate and replication factor, because
+         *     traffic to in-sync followers also uses up the leader's throttle
          * @return this builder
          */
         public Builder throttle(DataRate rate) {
@@ -543,13 +543,13 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a run may make no progress before it fails and cancels the stalled moves. The timeout does not advance while the
-         * run is paused, or while it waits for its time window, a broker restart, a healthy cluster or other reassignments. A move is not
-         * cancelled while its new replica still grows, even if {@linkplain #stallWarningAfter producers write faster} than the replica is
-         * copied. The default is 10 minutes.
+         * Sets the stall timeout. If a run makes no progress for this long, the run fails and cancels the stalled moves. The timeout does
+         * not advance while the run is paused, or while it waits for its time window, a broker restart, a healthy cluster or other
+         * reassignments. A move is not cancelled while its new replica still grows, even if
+         * {@linkplain #stallWarningAfter producers write faster} than the replica is copied. The default is 10 minutes.
          *
-         * <p>The run does not cancel moves whose progress it cannot observe, for example because it has lost its connection. It waits up to
-         * six times this timeout to observe them again. After that, the run fails, and leaves the moves and their throttle in place for
+         * <p>If the run cannot observe its moves, for example after losing its connection, the run does not cancel them. If the moves stay
+         * unobservable for six times as long as this timeout, the run fails, and leaves the moves and their throttle in place for
          * {@link ReassignmentExecutor#resume()}.
          *
          * @param timeout the stall timeout; must be positive

@@ -24,7 +24,7 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         REPLICAS_PER_BROKER,
         /** After the moves, the brokers are less evenly loaded than the {@link MovementPolicy} aims for. */
         BALANCE,
-        /** The only live replica of a partition moves, so the partition has no redundancy during the copy. */
+        /** The plan moves a partition's only live replica, so the partition has no redundancy during the copy. */
         SINGLE_REPLICA,
         /** A replica is offline or out of sync. */
         OFFLINE,

@@ -47,7 +47,7 @@ public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<I
 
     /**
      * Returns the move of a partition whose reassignment is going to be replaced by another one. The original replicas remain the senders,
-     * because the replicas that the first reassignment is adding are not in the ISR.
+     * because the ongoing reassignment's new replicas are not in the ISR.
      *
      * @param ongoing the partition's ongoing reassignment
      * @param to the new target replicas

@@ -11,8 +11,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param resource the topic or the broker; the broker {@code ""} stands for the defaults of the cluster
  * @param key the config's key
  * @param value the value set on the resource itself
- * @param keep the entries of the value that name replicas of ongoing reassignments, or empty if there are none.
- *     {@link ThrottleJanitor#sweep} does not remove these entries
+ * @param keep the entries in {@code value} that are still needed, or empty if there are none. An entry is needed while its partition is
+ *     being reassigned. {@link ThrottleJanitor#sweep} does not remove these entries
  */
 public record LeftThrottle(ConfigResource resource, String key, String value, Optional<String> keep) {
     /** {@return a one-sentence description} */

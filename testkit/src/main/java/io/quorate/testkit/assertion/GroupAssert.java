@@ -69,9 +69,9 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies that the group is stable, and that every partition of these topics is assigned to one of its members. A consumer
-     * looks up its starting offset after the assignment, so with {@code auto.offset.reset=latest} it can still miss a record that
-     * is sent immediately afterwards.
+     * Verifies that the group is stable, and that every partition of these topics is assigned to one of its members. A consumer gets its
+     * assignment first, and then looks up its starting offset. If you send a record immediately after this assertion, a consumer with
+     * {@code auto.offset.reset=latest} can therefore still miss the record.
      *
      * @param topics at least one topic; each must exist
      * @return this

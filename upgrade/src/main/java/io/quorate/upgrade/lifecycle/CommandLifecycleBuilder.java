@@ -146,8 +146,8 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
-     * Sets the command that prints the node's major Java version, for example 17. If not set, Quorate can read this version only if the
-     * status command calls {@code quorate-node}.
+     * Sets the command that prints the node's major Java version, for example 17. Without this command, Quorate can read the version only
+     * if the status command calls {@code quorate-node}.
      *
      * @param arguments program and arguments
      * @return this builder

@@ -8,8 +8,8 @@ public enum NodeRole {
     /** A controller and a broker in one process. */
     COMBINED,
     /**
-     * A broker without the KRaft controller role. In ZooKeeper mode every node has the role {@code BROKER}, including the elected
-     * controller.
+     * A broker without the KRaft controller role. In ZooKeeper mode, every node, including the elected controller, has the role
+     * {@code BROKER}.
      */
     BROKER;
 

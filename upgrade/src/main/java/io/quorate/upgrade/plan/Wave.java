@@ -46,7 +46,7 @@ public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {
         return steps.stream().map(NodeStep::nodeId).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** {@return the racks of the nodes that have one, in alphabetical order} */
+    /** {@return the nodes' racks, in alphabetical order} Nodes without a rack are ignored. */
     public Set<String> racks() {
         return steps.stream()
                 .map(NodeStep::rack)

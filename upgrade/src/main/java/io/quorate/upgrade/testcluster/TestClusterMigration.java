@@ -60,8 +60,8 @@ public final class TestClusterMigration {
      *
      * @param cluster a cluster with ZooKeeper
      * @param lifecycle stops and starts the cluster's nodes, usually a {@link TestClusterLifecycle}
-     * @param controllers the number of controllers. With fewer than three, the plan allows the quorum to be unavailable while a controller
-     *     restarts
+     * @param controllers the number of controllers. If the number is less than three, the plan allows the quorum to be unavailable while a
+     *     controller restarts
      * @throws IllegalArgumentException if the cluster has no ZooKeeper, or {@code controllers} is less than 1
      */
     public TestClusterMigration(TestCluster cluster, BrokerLifecycle lifecycle, int controllers) {
@@ -175,7 +175,7 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Returns a migration of the test cluster that the given coordinator will run.
+     * Returns the migration of the test cluster. The given coordinator will run the migration.
      *
      * @param coordinator the coordinator that runs the migration
      * @return the migration
