@@ -110,15 +110,15 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Creates the clients for a cluster. The cluster does not have to be running yet. An outage or a wrong password is reported by the
-     * first call, with the address and the cause. Without TLS, this method waits up to half a second to detect which protocol the bootstrap
-     * servers expect. Config providers are supported. Login modules and config providers are loaded with the context class loader of the
-     * thread that calls this method, even if other threads use the connection later.
+     * Creates the clients for a cluster. The cluster does not have to be running yet. If the cluster is down or a password is wrong, the
+     * first call to the cluster reports the failure, with the address and the cause. Without TLS, this method waits up to half a second to
+     * detect which protocol the bootstrap servers expect. Config providers are supported. Login modules and config providers are loaded
+     * with the context class loader of the thread that calls this method, even if other threads use the connection later.
      *
-     * <p>You can pass an application's client settings. Its settings for groups, transactions, acknowledgements, serializers and
-     * interceptors are ignored. A {@code client.id} reaches the brokers unchanged, so the quotas for that client id also apply to Quorate.
-     * If {@code client.id} is set, Quorate's clients register no MBeans, so that they do not displace the MBeans of the application's
-     * clients with the same id.
+     * <p>You can pass an application's client settings. Quorate ignores the settings for groups, transactions, acknowledgements,
+     * serializers and interceptors. A {@code client.id} reaches the brokers unchanged, so the quotas for that client id also apply to
+     * Quorate. If {@code client.id} is set, Quorate's clients register no MBeans, so that they do not displace the MBeans of the
+     * application's clients with the same id.
      *
      * <p>An explicit {@code request.timeout.ms}, {@code delivery.timeout.ms}, {@code max.block.ms} or {@code fetch.max.wait.ms} is kept.
      * {@code enable.idempotence=false} is respected, because some Kafka services need it. A retry can then write a record twice.
@@ -415,8 +415,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Closes the clients that {@code connect} created, and ends running reads of records. Does nothing if this instance was created by
-     * {@link #using}.
+     * Closes the clients that {@code connect} created. If a {@link Records} method is still reading, the read ends. Does nothing if this
+     * instance was created by {@link #using}.
      */
     @Override
     public void close() {

@@ -37,8 +37,8 @@ public sealed interface AccessStep {
     /**
      * Sets or removes a quota value.
      *
-     * @param entity the quota entity, as a map from entity type (such as {@code user}) to entity name; an empty name denotes the default
-     *     entity
+     * @param entity the quota entity, as a map from entity type (such as {@code user}) to entity name; an empty {@code Optional} denotes
+     *     the default entity
      * @param key the quota key, for example {@code producer_byte_rate}
      * @param from the value at planning time; empty if it was not set
      * @param to the new value; empty to remove it

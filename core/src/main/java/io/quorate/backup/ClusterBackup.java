@@ -54,7 +54,7 @@ public record ClusterBackup(
         AccessBackup access) {
     /**
      * The kinds of data that a backup omits. Each backup file repeats this list. Although share groups and Streams groups are on the list,
-     * a backup can contain them. If it does, these two group types are left out of the list in its file.
+     * a backup can contain them. If a backup contains a group of either type, the backup file leaves both types off the list.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",
@@ -121,9 +121,9 @@ public record ClusterBackup(
     }
 
     /**
-     * {@return whether every section, and the offsets of every group, are complete} A feature that the cluster lacks, such as ACLs without
-     * an authorizer, does not make the backup incomplete. The backup is incomplete if any topic data could not be read, or if the
-     * kafka-clients version is too old to request some data.
+     * {@return whether every section, and the offsets of every group, are complete} If the cluster lacks a feature, the backup can still be
+     * complete. For example, a cluster without an authorizer has no ACLs to save. The backup is incomplete if any topic data could not be
+     * read, or if the kafka-clients version is too old to request some data.
      */
     public boolean isComplete() {
         // An unsupported feature has nothing to save, but every cluster has topics.

@@ -76,8 +76,9 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
     }
 
     /**
-     * Returns the partitions without a committed offset, in topics where the group has committed offsets. In these partitions, the
-     * consumers' {@code auto.offset.reset} determines the start position, both before and after a restore.
+     * Returns the partitions in which the group has no committed offset. This method considers only topics in which the group has at least
+     * one committed offset. In the returned partitions, the consumers' {@code auto.offset.reset} determines the start position, both before
+     * and after a restore.
      *
      * @param topics the topics of the same backup
      * @return the partitions, in order

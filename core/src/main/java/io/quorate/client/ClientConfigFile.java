@@ -154,8 +154,8 @@ public final class ClientConfigFile {
      * Returns the client roles that the file configures. For an application's file, these are the roles that have settings of their own.
      * For a plain Kafka client file, the role is inferred from the keys.
      *
-     * @return the roles; empty if no role can be inferred, because the file has only keys that all clients share, or mixes the keys of
-     *     several roles
+     * @return the roles; empty if no role can be inferred. That happens if the file has only keys that all clients share, or if the file
+     *     mixes the keys of several roles
      */
     public List<ClientRole> roles() {
         return clients.roles();

@@ -13,8 +13,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param path the path on the broker
  * @param problem the error of the log dir, for example that its disk failed; empty if it is healthy
  * @param space the total and usable space of its volume; empty if the broker does not report it (before Kafka 3.3)
- * @param cordoned {@code true} if the broker does not automatically place new replicas here (KIP-1066); {@code false} if the broker does
- *     not report it (before Kafka 4.3)
+ * @param cordoned {@code true} if the broker does not automatically place new replicas here (KIP-1066). Brokers before Kafka 4.3 do not
+ *     report this flag, so it is {@code false} for them
  * @param sizes the size of each replica in bytes, excluding replicas being moved here from another log dir. The map is backed by arrays and
  *     creates entries on demand, so prefer {@link #size}
  */

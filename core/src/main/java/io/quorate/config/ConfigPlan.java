@@ -144,7 +144,10 @@ public final class ConfigPlan implements Plan {
         return basis.change().resource();
     }
 
-    /** {@return the effective values before and after the change, on each broker and on each topic that inherits a changed value} */
+    /**
+     * {@return the effective values before and after the change} A change to broker configs has effects for each broker that it applies to.
+     * If a topic inherits a changed value, the list also has effects for that topic.
+     */
     public List<Effect> effects() {
         return effects;
     }

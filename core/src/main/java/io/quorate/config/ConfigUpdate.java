@@ -81,7 +81,10 @@ public final class ConfigUpdate {
         return with(key, Optional.empty());
     }
 
-    /** {@return a copy of this update that may change cluster-wide defaults even if per-broker overrides mask the new values} */
+    /**
+     * {@return a copy of this update that tolerates per-broker overrides} If a broker's own value would mask a new cluster-wide default,
+     * Quorate normally refuses the plan. With the returned update, the plan only notes the override.
+     */
     public ConfigUpdate keepBrokerOverrides() {
         return new ConfigUpdate(resource, edits, unchecked, true);
     }

@@ -5,8 +5,8 @@ import io.quorate.result.Finding;
 
 /**
  * A problem in a cluster, or something that could not be read, with its impact on producers and consumers and a remedy. There is at most
- * one finding of each kind for a cluster, however many partitions are affected. The message of a finding may name only some of the affected
- * resources, but the lists that its accessors return are complete.
+ * one finding of each kind for a cluster, no matter how many partitions are affected. The message of a finding may name only some of the
+ * affected resources, but the lists that its accessors return are complete.
  */
 public sealed interface HealthFinding extends Finding
         permits BrokerFinding,
@@ -19,9 +19,8 @@ public sealed interface HealthFinding extends Finding
                 TieredStorageFinding,
                 TransactionFinding {
     /**
-     * Returns the stable id of this kind of finding, for dashboards, alerts and tests.
-     *
-     * @return the id, in lower case with hyphens, for example {@code partitions-offline}
+     * {@return the stable id of this kind of finding, for dashboards, alerts and tests} The id is in lower case with hyphens, for example
+     * {@code partitions-offline}.
      */
     String id();
 

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>No method joins a group, commits an offset or creates a topic. Reading needs READ on the topic, and writing needs WRITE.
  *
  * <p>A read covers the records that exist when it starts. It either reads all of them, or throws an {@link OperationFailedException} that
- * contains the partial {@link ReadResult}; see {@link RecordQuery#allowPartial()}. A read gives up on a partition that is offline at the
- * start, or makes no progress for three call timeouts. A query that does not match the topic, for example because it names a partition that
- * does not exist, causes an {@code IllegalArgumentException}. A write reports failures in its result instead of throwing, so check the
+ * contains the partial {@link ReadResult}; see {@link RecordQuery#allowPartial()}. If a partition is offline at the start or stalls for
+ * three call timeouts, the read gives up on that partition. A query that does not match the topic, for example because it names a partition
+ * that does not exist, causes an {@code IllegalArgumentException}. A write reports failures in its result instead of throwing, so check the
  * result. An interrupt ends any call with an {@link OperationInterruptedException}.
  *
  * <p>Thread-safe. Each call opens its own consumer or producer and closes it, so send many records in one call.
@@ -178,8 +178,8 @@ public final class Records {
 
     /**
      * Sends records with {@code acks=all}, in order within each partition, and waits for the outcome of each. The send is not
-     * transactional. Sends nothing if a topic or partition does not exist, a topic is one of Kafka's internal topics, or a record for a
-     * topic that is known to be compacted has no key.
+     * transactional. If a topic or partition does not exist, or a topic is one of Kafka's internal topics, this method sends nothing. It
+     * also sends nothing if a record has no key and Quorate knows that the record's topic is compacted.
      *
      * @param records the records, with their topics, and optionally partitions, timestamps and headers
      * @return the result, with a delivery for each record
@@ -214,8 +214,8 @@ public final class Records {
 
     /**
      * Copies the records that a query selects. Keys, values and headers are copied byte for byte. The new records get new timestamps, so
-     * that retention does not delete them at once, and are partitioned by key. The source's end offsets are captured first, so the target
-     * may be the source. The copy stops at the first record that cannot be written. If the thread is interrupted, the exception's message
+     * that retention does not delete them at once, and are partitioned by key. The source's end offsets are captured first, so you can copy
+     * a topic to itself. The copy stops at the first record that cannot be written. If the thread is interrupted, the exception's message
      * contains the offsets at which to continue. The source is not changed: a second call copies the records again.
      *
      * <p>The copy uses gzip, unless the cluster is Azure Event Hubs or the client settings have a {@code compression.type}. For a faster
@@ -225,8 +225,8 @@ public final class Records {
      *
      * <p>If the target is compacted, the newest source record of each key, which may be a tombstone, replaces the target's value for that
      * key. A record is therefore not copied to a compacted target if another source partition has a record with the same key and a later
-     * timestamp. So that you can copy a topic in parts, this comparison includes records before the start offsets and in unselected
-     * partitions. Those records are read and filtered, but not copied.
+     * timestamp. This comparison includes records before the start offsets and in unselected partitions, so that you can copy a topic in
+     * parts. Those records are read and filtered, but not copied.
      *
      * <p>If the newest record of a key cannot be determined, the copy continues, but its result is not a success. This happens if
      * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It can also happen if there are too many

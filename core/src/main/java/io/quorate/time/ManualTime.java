@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A clock for tests that advances only when {@link #advance} or {@link #sleep} is called.
+ * A clock for tests. The clock advances only when {@link #advance} or {@link #sleep} is called.
  *
  * <p>Thread-safe.
  */

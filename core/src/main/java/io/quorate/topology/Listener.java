@@ -23,7 +23,7 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
 
     /** The kind of traffic that a listener serves. */
     public enum Use {
-        /** Client traffic, and inter-broker traffic if there is no replication listener. */
+        /** Client traffic. If there is no replication listener, the first client listener also serves inter-broker traffic. */
         CLIENTS,
         /** Inter-broker traffic: {@code inter.broker.listener.name}. */
         REPLICATION,

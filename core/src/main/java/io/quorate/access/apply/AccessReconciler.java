@@ -58,18 +58,19 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The caller owns the {@code Admin} and closes it.
  *
- * <p>A declared ACL is created even if an undeclared wildcard ACL covers it. A declared ACL is not reported as missing if an existing ACL
- * for the same principal, host and resource implies its operation, as {@code READ} implies {@code DESCRIBE}. An undeclared ACL for
- * {@code ALL} operations is treated as a wildcard. An existing ACL is not reported as undeclared if a declared ACL implies it.
+ * <p>A declared ACL is created even if an undeclared wildcard ACL covers it. One operation can imply another: for example, {@code READ}
+ * implies {@code DESCRIBE}. If an existing ACL implies the operation of a declared ACL, the declared ACL counts as present. The two ACLs
+ * must have the same principal, host and resource. An undeclared ACL for {@code ALL} operations is treated as a wildcard. An existing ACL
+ * is not reported as undeclared if a declared ACL implies it.
  *
  * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. A planned ACL can become the first
  * ACL on such a resource if other ACLs are deleted after planning. The step is then refused as stale, unless you consented to
  * {@code AVAILABILITY} for the ACL's principal.
  *
- * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's version
- * is below 4.4-IV1 or cannot be read, such an ACL is not created, and steps that rely on it are not applied. When ACLs are compared, a CIDR
- * range is assumed to overlap every other host. The version is not checked for steps that you assemble yourself, or when you restore a
- * backup.
+ * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's
+ * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips such an ACL and the steps that rely on that ACL. When ACLs are
+ * compared, a CIDR range is assumed to overlap every other host. The metadata version is not checked for steps that you assemble yourself,
+ * or when you restore a backup.
  *
  * <p>For each quota key, a client gets the value of the first of these entities that sets the key: (user, client id), (user, default client
  * id), (user), (default user, client id), (default user, default client id), (default user), (client id), (default client id). An IP
@@ -180,8 +181,9 @@ public final class AccessReconciler {
     }
 
     /**
-     * Plans the changes for a report and explains each of them, for use as a pull request check. Brokers validate the quota steps if the
-     * principal may change quotas; otherwise the step's entry says that brokers did not validate it. Changes nothing in the cluster.
+     * Plans the changes for a report and explains each of them, for use as a pull request check. If the principal may change quotas,
+     * brokers validate the quota steps. Otherwise, the entry of each quota step says that brokers did not validate the step. Changes
+     * nothing in the cluster.
      *
      * @param report the report from {@link #observe(AccessPolicy)}
      * @param mode the allowed changes
@@ -255,7 +257,7 @@ public final class AccessReconciler {
      * Applies changes that were planned earlier, and waits at most 10 s until brokers report them.
      *
      * @param changes the plan
-     * @return a result that is successful if every step was applied and the plan leaves no policy violation unfixed
+     * @return a result that is successful if every step was applied and the plan fixes every policy violation
      * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(AccessChanges changes) {
@@ -309,7 +311,7 @@ public final class AccessReconciler {
     }
 
     /**
-     * {@return a copy that knows the calling principal, so that no change locks it out of the cluster}
+     * {@return a copy that knows the calling principal, so that no change locks that principal out of the cluster}
      *
      * @param who the principal that the client logs in as
      */

@@ -55,7 +55,7 @@ import org.apache.kafka.clients.admin.Admin;
  * offsets exactly as they were saved requires 2.8 or later, because it relies on topic ids (KIP-516). This class is thread-safe. The caller
  * owns {@code Admin} and closes it.
  *
- * <p>A topic is not created if the source cluster did not report its replica lists or configs. If some topics are hidden from the
+ * <p>If the backup lacks a topic's replica lists or configs, the restore does not create that topic. If some topics are hidden from the
  * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused.
  *
  * <p>The plan warns of each saved offset that cannot be used in the target cluster, for example because its partition does not exist there.
@@ -106,8 +106,9 @@ public final class ClusterRestore {
     }
 
     /**
-     * Applies a plan. Nothing is written if the target has changed since planning, or if the brokers reject a step during validation. A
-     * step that fails later does not block the others, except that an ALLOW ACL is created only after the DENY ACLs that restrict it.
+     * Applies a plan. Nothing is written if the target has changed since planning, or if the brokers reject a step during validation. If a
+     * step fails after validation, the other steps still run, with one exception. If a DENY ACL cannot be created, the restore skips the
+     * ALLOW ACLs that the DENY ACL restricts.
      *
      * @param plan the plan
      * @return the result of each step

@@ -149,7 +149,8 @@ public final class TopicDeletionPlan implements Plan {
 
     /**
      * {@return the plan as a JSON object} It has all fields of a {@link RecordDeletionPlan} except {@code movesGroups}. It also has
-     * {@code topic}, {@code activeGroups}, {@code lastWrite} and, if there are any such warnings, {@code streamsWarnings}.
+     * {@code topic}, {@code activeGroups} and {@code lastWrite}. If the plan has warnings about Kafka Streams applications, the field
+     * {@code streamsWarnings} lists the warnings.
      */
     @Override
     public String toJson() {

@@ -105,10 +105,11 @@ public final class DurabilityExecutor {
      * @param plan the plan to execute
      * @return a handle to the run
      * @throws PlanRejectedException if the plan reports problems, or if the retention or cleanup policy of a receiving broker would delete
-     *     existing records. Also thrown if the plan {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal is not
-     *     authorized to describe them all
+     *     existing records. Also thrown if the plan {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal lacks
+     *     permission to describe some topics
      * @throws StalePlanException if the plan is for another cluster
-     * @throws io.quorate.claim.ClaimException if another tool has claimed a node, or the claims cannot be read
+     * @throws io.quorate.claim.ClaimException if another tool has {@linkplain io.quorate.claim.Claims claimed} a node, or the claims cannot
+     *     be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public DurabilityExecution start(DurabilityPlan plan) {

@@ -59,9 +59,9 @@ public final class ReassignmentExecution implements AutoCloseable {
 
     /**
      * Requests a rollback. The run cancels the moves in flight, and then returns every moved partition to its original replicas, in their
-     * original order. The run's limits and checks also apply to the rollback. A move is not cancelled while too few original replicas are
-     * in sync, because the partition would lose its leader. Such a move continues, and is rolled back as soon as a rollback is safe.
-     * Returns immediately; use {@link #await} to wait for the rollback. Does nothing if the run has ended.
+     * original order. The run's limits and checks also apply to the rollback. If too few original replicas are in sync, cancelling a move
+     * could leave the partition without a leader or under min ISR. The run lets that move continue, and rolls it back as soon as a rollback
+     * is safe. Returns immediately; use {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
      * <p>Before it cancels any move, the run restores {@code cordoned.log.dirs} on the brokers that it cordoned. If an original broker is
      * offline, the run waits for it, up to the {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout}. If the
@@ -109,8 +109,8 @@ public final class ReassignmentExecution implements AutoCloseable {
      * ended.
      *
      * <p>This method blocks until the run has released the journal. The run first finishes its current call to Kafka or its pause between
-     * two polls. After 2 minutes, the method logs a warning and returns anyway. It does not block if it is called from the run's own
-     * listener or on an interrupted thread.
+     * two polls. If the run has not stopped after 2 minutes, the method logs a warning and returns anyway. It does not block if it is
+     * called from the run's own listener or on an interrupted thread.
      */
     @Override
     public void close() {

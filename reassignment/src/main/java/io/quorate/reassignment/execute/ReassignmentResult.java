@@ -26,9 +26,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param progress the final progress of the moves between brokers. The number of moves between log dirs is in {@link #facts()}
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
  * @param facts observations of the cluster after the run, and warnings, for example that a broker has not confirmed a change to a throttle
- *     or cordon
+ *     or a cordon ({@code cordoned.log.dirs})
  * @param owed the cleanup that is pending, such as a throttle on a broker that is down. The next run with the same journal does this
- *     cleanup, even if it executes another plan
+ *     cleanup, even if that run executes another plan
  * @param failure why the run failed or did not finish
  * @param timeline the progress over time, in at most 500 points
  * @param took how long the run took
@@ -93,9 +93,8 @@ public record ReassignmentResult(
     }
 
     /**
-     * Returns the cleanup that is pending, such as a throttle on a broker that is down. The next run with the same journal completes it.
-     *
-     * @return the same as {@link #owed()}
+     * {@return the cleanup that is pending, such as a throttle on a broker that is down} The next run with the same journal completes the
+     * cleanup. This list is the same as {@link #owed()}.
      */
     public List<String> pendingCleanup() {
         return owed;
@@ -122,8 +121,8 @@ public record ReassignmentResult(
      * {@linkplain #pendingCleanup() pending}. To throw in those cases too, use {@link #requireSuccess()}.
      *
      * @return this result
-     * @throws KafkaOperationException if the outcome is {@code FAILED} or {@code INCOMPLETE}. For a failed run, the exception is its
-     *     {@link #failure()}. Otherwise, the exception has {@link #describe()} as its message
+     * @throws KafkaOperationException if the outcome is {@code FAILED} or {@code INCOMPLETE}. If the run failed, this method throws the
+     *     run's {@link #failure()}. Otherwise, the exception has {@link #describe()} as its message
      */
     @Override
     @CanIgnoreReturnValue

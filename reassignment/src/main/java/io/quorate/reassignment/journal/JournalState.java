@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Internal class that holds the state of a reassignment run, as recorded in its journal. The class is public only because another Quorate
- * package uses it. It does not keep the partition moves, because a plan may have a million of them. To read the moves, use
+ * package uses it. The state does not keep the partition moves, because a plan may have a million of them. To read the moves, use
  * {@link JournalSession#replay}.
  *
  * <p>Not thread-safe. Pass the records of one plan to {@link #accept}, in order.
@@ -105,7 +105,10 @@ public final class JournalState implements Consumer<JournalRecord> {
         return changedRates;
     }
 
-    /** {@return whether {@code resume()} would continue the run} */
+    /**
+     * {@return whether the run is {@linkplain #isResumable() resumable} and its last attempt did not finish} A call to {@code resume()} on
+     * the executor would continue such a run.
+     */
     public boolean isInterrupted() {
         return isResumable() && !incomplete;
     }

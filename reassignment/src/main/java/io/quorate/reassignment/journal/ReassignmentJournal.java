@@ -17,8 +17,8 @@ public interface ReassignmentJournal {
      * @param clusterId the cluster
      * @param planId the plan, for example from {@link PlanId}
      * @return a session to read and append records; the caller closes it
-     * @throws JournalOwnershipException if another run owns the journal and cannot be fenced. If the journal supports fencing, the earlier
-     *     owner gets this exception at its next {@link JournalSession#append}
+     * @throws JournalOwnershipException if another run owns the journal and cannot be fenced. If this call takes over the journal by
+     *     fencing the earlier owner, that owner gets this exception at its next {@link JournalSession#append}
      * @throws JournalException if the journal cannot be read or written
      */
     JournalSession open(String clusterId, String planId);

@@ -13,8 +13,8 @@ public enum PlacementStrategy {
      */
     SPREAD_TOPICS,
     /**
-     * Balances only each broker's total load over all topics, as measured by the {@link BalanceWeight}. The plan copies as little data as
-     * possible. With {@link BalanceWeight#COUNT}, this strategy moves the smallest partitions, so a new broker may get no traffic.
+     * Balances only the brokers' total loads, not individual topics. The {@link BalanceWeight} measures the load. The plan copies as little
+     * data as possible. With {@link BalanceWeight#COUNT}, this strategy moves the smallest partitions, so a new broker may get no traffic.
      */
     TOTALS_ONLY,
     /**

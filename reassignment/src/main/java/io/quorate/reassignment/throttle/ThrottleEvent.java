@@ -79,7 +79,7 @@ public sealed interface ThrottleEvent {
     }
 
     /**
-     * A config that could not be read or changed earlier now has its expected value.
+     * A config now has its expected value. An earlier attempt to read or change that config had failed.
      *
      * @param resource the topic or the broker
      */

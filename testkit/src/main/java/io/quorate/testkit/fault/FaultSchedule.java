@@ -106,9 +106,9 @@ public final class FaultSchedule {
 
     /**
      * Prints the seed, then runs the schedule in the calling thread. A node is considered affected until the cluster has recovered from the
-     * fault on that node. A step is delayed while it would exceed the {@linkplain FaultScheduleBuilder#disturbedAtMost limit on affected
-     * nodes}, so a run can take longer than planned. All faults are undone at the end, even after a failure, and the cluster has recovered
-     * when this method returns.
+     * fault on that node. If a step would exceed the {@linkplain FaultScheduleBuilder#disturbedAtMost limit on affected nodes}, the step
+     * waits. A run can therefore take longer than planned. All faults are undone at the end, even after a failure, and the cluster has
+     * recovered when this method returns.
      *
      * @param cluster a cluster with the nodes that the schedule was made for
      * @return the executed steps and their timing

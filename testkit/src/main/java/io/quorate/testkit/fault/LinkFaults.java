@@ -74,7 +74,7 @@ public final class LinkFaults {
     /**
      * Cuts the links silently, like a network that drops all packets. Connections are not closed, but either end may time out.
      *
-     * @return a fault that restores the links when closed
+     * @return the fault. Closing the fault restores the links
      */
     public Fault cut() {
         return impose("cut", LinkCondition.cut());
@@ -84,7 +84,7 @@ public final class LinkFaults {
      * Adds latency to all traffic on the links.
      *
      * @param oneWay the delay in each direction; a round trip is delayed by twice this value
-     * @return a fault that removes the latency when closed
+     * @return the fault. Closing the fault removes the latency
      */
     public Fault slow(Duration oneWay) {
         return impose("slowed down by " + oneWay.toMillis() + " ms each way", LinkCondition.latency(oneWay));
@@ -94,7 +94,7 @@ public final class LinkFaults {
      * Limits the bandwidth of each link in each direction.
      *
      * @param bytesPerSecond the limit in bytes per second; must be at least 1
-     * @return a fault that lifts the limit when closed
+     * @return the fault. Closing the fault lifts the limit
      */
     public Fault throttle(long bytesPerSecond) {
         return impose("throttled to " + bytesPerSecond + " B/s", LinkCondition.bandwidth(bytesPerSecond));

@@ -105,9 +105,9 @@ public @interface KafkaTest {
 
     /**
      * Returns the topics to create before the first test, and before a Spring application starts. When the test or application starts,
-     * every broker has the partition leaders in its metadata. Each topic has {@link #partitions()} partitions and one replica per broker,
-     * up to 3. Tests that share the cluster share these topics and their records. Use {@link KafkaTopic} to give a test its own topic. In a
-     * Spring test, a name can contain placeholders such as <code>${shop.topic}</code>.
+     * every broker has the partition leaders in its metadata. Each topic has {@link #partitions()} partitions. The replication factor is
+     * the number of brokers, up to 3. Tests that share the cluster share these topics and their records. Use {@link KafkaTopic} to give a
+     * test its own topic. In a Spring test, a name can contain placeholders such as <code>${shop.topic}</code>.
      *
      * @return the topic names; an invalid name fails the test before the cluster starts
      */

@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 
 /**
  * Creates a topic for a test. An annotated {@code String} parameter receives the topic's name, and an annotated {@code Workload} parameter
- * writes to it. The topic exists and all its replicas are in sync when the test begins.
+ * writes to the topic. The topic exists and all its replicas are in sync when the test begins.
  *
  * <p>The name consists of the given prefix, the test's name and a number, so that tests that use the same cluster never share a topic.
  */
@@ -26,7 +26,7 @@ public @interface KafkaTopic {
     /** {@return the number of partitions; at least 1} The default is 1. */
     int partitions() default 1;
 
-    /** {@return the replication factor} The default is 0, which means one replica per broker, up to 3. */
+    /** {@return the replication factor} The default is 0, which stands for the number of brokers, up to 3. */
     int replicas() default 0;
 
     /** {@return the Kafka topic configs, each as {@code key=value}} If none are set, the cluster's defaults apply. */

@@ -9,12 +9,12 @@ import java.util.List;
  *
  * @param acknowledged the number of workload records acknowledged in the input topic
  * @param read the number of records read from the output topic
- * @param foreign how many of the records read are valid records of another workload
+ * @param foreign the number of valid records in the output that belong to another workload
  * @param unverified the number of acknowledged records that were not found in the output but are not known to be lost. The application may
  *     not have copied them yet, or the output topic may not have been read to its end
  * @param faults the anomaly counts. An acknowledged record is lost if it is missing from the output although the application committed the
- *     record's offset in the input topic. A record is reordered if it follows a later one with the same producer, input partition and
- *     output partition
+ *     record's offset in the input topic. A record is reordered if it follows a record that the same producer sent later. The two records
+ *     must have the same input partition and the same output partition
  * @param anomalies the first anomalies of each kind
  * @param incompleteBecause the reasons why verification was incomplete, or an empty list. If verification was incomplete, a count of zero
  *     does not prove that there was no anomaly
@@ -34,9 +34,8 @@ public record PassageReport(
     }
 
     /**
-     * Returns whether verification was complete and found no anomaly.
-     *
-     * @return true if every acknowledged record was copied exactly once, intact and in order
+     * {@return whether verification was complete and found no anomaly} In a clean report, every acknowledged record was copied exactly
+     * once, intact and in order.
      */
     public boolean isClean() {
         return incompleteBecause.isEmpty() && faults.isNone() && acknowledged > 0;

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The timeline of a {@link Workload}. For each partition, it shows when records were acknowledged and consumed, and the periods in which
- * none were. It also shows where the test began a new phase by calling {@link Workload#mark(String)}.
+ * The timeline of a {@link Workload}. For each partition, it shows when records were acknowledged and consumed, and when that traffic
+ * stopped. The timeline also shows where the test began a new phase by calling {@link Workload#mark(String)}.
  *
  * <p>Immutable.
  */
@@ -46,11 +46,7 @@ public final class Timeline {
         return TimelineText.of(chart);
     }
 
-    /**
-     * Returns the timeline as a self-contained image that follows the viewer's light or dark color scheme.
-     *
-     * @return an SVG document
-     */
+    /** {@return the timeline as a self-contained SVG document} The image follows the viewer's light or dark color scheme. */
     public String svg() {
         return TimelineSvg.of(chart);
     }

@@ -125,7 +125,7 @@ public final class SshLifecycleBuilder {
 
     /**
      * Sets how long one call may take, login included. The default is 60 seconds. This timeout does not limit a controlled shutdown,
-     * because separate calls poll for its completion.
+     * because separate calls poll until the node has stopped.
      *
      * @param value a positive duration
      * @return this builder

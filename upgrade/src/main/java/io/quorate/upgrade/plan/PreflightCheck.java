@@ -32,7 +32,7 @@ public enum PreflightCheck {
     REASSIGNMENTS,
     /** Every voter is running and caught up, and the quorum can survive the loss of a voter. */
     QUORUM,
-    /** Enabling eligible leader replicas (ELR) does not change the effective {@code min.insync.replicas}. */
+    /** If the plan enables eligible leader replicas (ELR), the effective {@code min.insync.replicas} must stay the same. */
     ELR,
     /** The target release can start with the configs of the nodes. */
     CONFIGS,
@@ -65,8 +65,8 @@ public enum PreflightCheck {
      */
     DATA_LOSS,
     /**
-     * This check appears only in plans that an earlier Quorate release saved. In the current release, settings that would make brokers
-     * reject clients cause a warning under {@link #CONFIGS}. An override of this check is still accepted.
+     * This check appears only in plans that an earlier Quorate release saved. If the new settings would make brokers reject clients, the
+     * current release reports a warning under {@link #CONFIGS}. An override of this check is still accepted.
      */
     CLIENT_BREAK;
 

@@ -28,7 +28,7 @@ public record PreflightReport(List<PreflightFinding> findings) {
         return findings.stream().filter(PreflightFinding::blocks).toList();
     }
 
-    /** {@return the findings that would have blocked the plan but were overridden, for auditing} */
+    /** {@return the findings that would have blocked the plan but were overridden} Use this list for auditing. */
     public List<PreflightFinding> overridden() {
         return findings.stream().filter(found -> found.override().isPresent()).toList();
     }

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 
 /**
  * Decides whether a set of nodes can be stopped now. Every stop in an upgrade must pass this check on fresh metadata. The check delegates
- * to {@link RestartSafety} and has no side effects. It needs the list of expected brokers to detect a broker that is down, because clusters
- * before Kafka 4.0 do not report fenced brokers. If a set of running nodes is safe to stop, so is every subset. This type is internal; it
- * is public only because another Quorate package uses it.
+ * to {@link RestartSafety} and has no side effects. Clusters before Kafka 4.0 do not report fenced brokers. The check therefore needs the
+ * list of expected brokers to detect that a broker is down. If a set of running nodes is safe to stop, so is every subset. This type is
+ * internal; it is public only because another Quorate package uses it.
  *
  * @param era whether the cluster uses ZooKeeper or KRaft; the quorum is not checked in ZooKeeper mode
  * @param brokers the expected brokers. A broker that is missing from the cluster's metadata is treated as down

@@ -107,7 +107,7 @@ public final class UpgradeRequest {
         return parallelism;
     }
 
-    /** {@return the changes to every node's properties file, in addition to those that the upgrade needs} */
+    /** {@return your changes to every node's properties file} The plan adds the changes that the upgrade itself needs. */
     public ConfigChange change() {
         return change;
     }
@@ -153,7 +153,7 @@ public final class UpgradeRequest {
         return optionalFeatures;
     }
 
-    /** {@return the controllers that were added with {@link Builder#controller}, in addition to the quorum's voters} */
+    /** {@return the controllers that were added with {@link Builder#controller}} The plan also includes the quorum's voters. */
     public Set<Integer> controllers() {
         return controllers;
     }
@@ -259,8 +259,8 @@ public final class UpgradeRequest {
          * the change for all nodes. A combined node gets the changes for both {@code BROKER} and {@code CONTROLLER}. A change for
          * {@code COMBINED} takes precedence over those two changes.
          *
-         * <p>If a rolling restart has a change for any role, dedicated controllers that get no change are not restarted. To restart such
-         * controllers anyway, list them in {@link #onlyNodes}.
+         * <p>If a rolling restart has a change for any role, the run skips each dedicated controller to which no change applies. To restart
+         * such controllers anyway, list them in {@link #onlyNodes}.
          *
          * @param role the role; the plan is refused if none of the nodes to restart has this role
          * @param value the change, which replaces an earlier one for that role
