@@ -12,7 +12,7 @@ import java.util.Set;
 /**
  * All differences between the declared policy and a cluster's ACLs, quotas and SCRAM users.
  *
- * @param state the observed state; a planned change is applied only if the state that it relies on has not changed
+ * @param state the observed state. If a planned step relies on a part of this state that has since changed, the step is not applied
  * @param drifts all violations and informational drifts
  */
 public record AccessReport(AccessState state, List<AccessDrift> drifts) {
@@ -39,7 +39,7 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
      * @param consents the accepted risks, each for one principal or quota entity; they take effect only in modes {@link Mode#RECONCILE} and
      *     {@link Mode#REASSIGN}
      * @param caller the principal that will apply the changes
-     * @return the steps, and the violations that are not fixed, with the reasons
+     * @return the planned steps. If the steps do not fix a violation, the result lists that violation and explains why
      */
     public AccessChanges plan(Mode mode, Set<AccessConsent> consents, Caller caller) {
         return AccessPlanning.plan(this, mode, consents, caller);

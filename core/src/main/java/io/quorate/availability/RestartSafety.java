@@ -30,8 +30,8 @@ import java.util.TreeSet;
  * System.out.println(verdict.isSafe() ? "Broker 2 may be stopped" : verdict.describe());
  * }</pre>
  *
- * <p>Partitions without a replica on the nodes to be stopped are ignored, whatever their state. A partition that is already under min ISR
- * and has a replica on those nodes makes the stop unsafe, because the stop would delay its recovery. Four cases need explanation:
+ * <p>Partitions without a replica on the nodes to be stopped are ignored, whatever their state. If a partition has a replica on those nodes
+ * and is already under min ISR, the stop is unsafe, because it would delay the partition's recovery. Four cases need explanation:
  *
  * <ul>
  *   <li><b>Another broker is fenced</b>, or is more than 5 s behind in fetching the metadata log: the stop is unsafe, even if that broker
@@ -44,8 +44,8 @@ import java.util.TreeSet;
  *       {@link AvailabilityPolicy.QuorumRule#MAJORITY} accepts a bare majority in any quorum.
  *   <li><b>A topic disappears during the observation</b>: the result depends on how much was read. If the topic was described but its
  *       configs could not be read, the stop is unsafe only if the topic has a replica on the nodes to be stopped. If the topic was listed
- *       but could not be described, the stop is always unsafe. The reason is that a topic that was just deleted is indistinguishable from
- *       one that was just created, and a new topic may have its only replica on those nodes. Observe the cluster again.
+ *       but could not be described, the stop is always unsafe. The check cannot tell whether that topic was just deleted or just created,
+ *       and a new topic may have its only replica on those nodes. Observe the cluster again.
  *   <li><b>The node is already down</b>: the stop is safe if the other nodes are healthy, because the node is in no ISR.
  * </ul>
  */
@@ -70,7 +70,7 @@ public final class RestartSafety {
      *
      * @param state the observed state, which must include brokers, topics, topic configs, and the quorum if there is one
      * @param nodes node ids of brokers and controllers
-     * @param alreadyDown other nodes that are down on purpose, or were restarted and are not back in every ISR yet
+     * @param alreadyDown other nodes that are down on purpose, or that were restarted and still have to rejoin at least one ISR
      * @param policy the availability to maintain
      * @return a safe verdict, or an unsafe one with all reasons
      * @throws IllegalArgumentException if {@code nodes} is empty

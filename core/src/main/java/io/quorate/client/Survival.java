@@ -13,7 +13,7 @@ import java.util.List;
  * {@code retry.backoff.max.ms} and {@code reconnect.backoff.max.ms}. A transactional producer is also limited by
  * {@code transaction.timeout.ms} and by {@code max.block.ms}, each minus the same margin.
  *
- * <p>Another limit is the time that the producer takes to use up its {@code retries}, which is the sum of the retry backoffs. The audit
+ * <p>Another limit is the time that the producer takes to use up its {@code retries}. This time is the sum of the retry backoffs. The audit
  * assumes that Kafka's random jitter makes each backoff as short as possible. The sum omits the longest backoff, because the producer
  * retries immediately when the partition has a new leader.
  *

@@ -162,8 +162,8 @@ public final class Topic {
     }
 
     /**
-     * Returns whether a partition is being reassigned, according to {@link ClusterState#reassignments()} of the state that contains this
-     * topic.
+     * Returns whether a partition is being reassigned. The answer comes from the cluster state that contains this topic; see
+     * {@link ClusterState#reassignments()}.
      *
      * @param index the partition number, starting at 0
      * @return {@code true} if a reassignment is listed; {@code false} if none is listed or the reassignments were not read
@@ -263,10 +263,10 @@ public final class Topic {
     }
 
     /**
-     * Returns the projected state of the topic after the given nodes stop. The nodes leave every ISR, and another ISR member takes over
-     * each partition that they led. A partition that loses its last in-sync replica has no leader and keeps its ISR. This matches Kafka's
-     * behavior without eligible leader replicas (ELR). With ELR, Kafka moves the last in-sync replica to the ELR, but this method does not
-     * model that move.
+     * Returns the projected state of the topic after the given nodes stop. The nodes leave every ISR. If a stopped node led a partition,
+     * another ISR member becomes the leader. If a partition loses its last in-sync replica, the partition has no leader and keeps its ISR.
+     * This matches Kafka's behavior without eligible leader replicas (ELR). With ELR, Kafka moves the last in-sync replica to the ELR, but
+     * this method does not model that move.
      *
      * @param nodeIds the nodes that stop
      * @return the projected topic

@@ -46,8 +46,8 @@ public final class ComposeFile {
     }
 
     /**
-     * Renders the files with a custom image. The image must contain the topology's Kafka release in {@code /opt/kafka}, and have the user
-     * {@code appuser}, as a mirror of {@code apache/kafka} does.
+     * Renders the files with a custom image. The image must contain the topology's Kafka release in {@code /opt/kafka}, and must have the
+     * user {@code appuser}. A mirror of {@code apache/kafka} meets both requirements.
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
      * @param image the image reference, such as {@code registry.example.com/apache/kafka}. If it has no tag or digest, the topology's Kafka

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
  *
  * <p>For a {@linkplain ClusterTopology#isForNewCluster() new cluster} with a dynamic quorum, the arguments name the initial voters, whose
  * directory ids are derived from the cluster id and the node id. For a topology that results from {@link ClusterTopology#changeFrom}, the
- * arguments name no voters, so that no node with empty storage can bootstrap a second quorum.
+ * arguments name no voters. This prevents a node with empty storage from bootstrapping a second quorum.
  *
  * @param arguments the tool's arguments, excluding the SCRAM credentials
  * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Its password must also be passed to the tool. The
- *     user cannot be created later, because the brokers need it to authenticate
+ *     user cannot be created later, because the brokers cannot authenticate until the user exists
  */
 public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUser) {
     /**

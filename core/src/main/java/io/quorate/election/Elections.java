@@ -110,11 +110,11 @@ public final class Elections {
     }
 
     /**
-     * Plans an unclean election for the given partitions if they are offline and have no in-sync replica online. Changes nothing.
+     * Plans an unclean election for each given partition that is offline and has no in-sync replica online. Changes nothing.
      *
-     * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. It
-     * first compares the state of idempotent producers on each replica, which needs Kafka 2.8 or later and {@code READ} on the topic. That
-     * state expires after a day by default. If that state gives no evidence, the plan compares log sizes, which needs
+     * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. The
+     * plan first compares the state of idempotent producers on each replica, which needs Kafka 2.8 or later and {@code READ} on the topic.
+     * That state expires after a day by default. If that state gives no evidence, the plan compares log sizes, which needs
      * {@code DESCRIBE_CONFIGS}. The plan uses log sizes only if the topic's configs disable compaction, tiered storage and retention-based
      * deletion, and if the topic is not a Kafka Streams repartition topic. The plan cannot detect whether earlier configs or
      * {@code deleteRecords} have shortened a log. If the principal lacks both {@code READ} and {@code DESCRIBE_CONFIGS}, the plan states
@@ -156,17 +156,18 @@ public final class Elections {
      * reassignment continues after the election.
      *
      * <p>A plan skips a partition that has no online replica. It also skips a partition if an online replica can become the leader without
-     * an unclean election. A planned election is treated as successful if the chosen replica is already the leader, or if one of the
-     * brokers that the plan advises you to {@linkplain ElectionPlan.Choice#startFirst() start first} has become the leader since planning.
+     * an unclean election. If the chosen replica is already the leader, the planned election counts as successful. The plan may advise you
+     * to {@linkplain ElectionPlan.Choice#startFirst() start certain brokers first}. If one of those brokers has become the leader since
+     * planning, the election also counts as successful.
      *
      * <p>Kafka elects the first online replica, so this method moves the chosen replica to the front of the replica list if needed. Kafka
      * rejects a replica list that contains an unregistered broker. If this method must reorder such a list, it removes that broker, and you
      * should add a replacement replica afterwards.
      *
      * <p>This method restores the order of the replicas after the election, even after a failure or an interrupt. If the order cannot be
-     * restored, the result is not a success and states the original order. If the election request times out twice and no leader appears,
-     * the original order is not restored, because the controller may still receive the request. If the thread is interrupted and the order
-     * cannot be restored, the thrown exception reports this failure as a suppressed exception.
+     * restored, the result reports a failure, which states the original order. If the election request times out twice and no leader
+     * appears, the original order is not restored, because the controller may still receive the request. If the thread is interrupted and
+     * the order cannot be restored, the thrown exception has a suppressed exception that reports the failure to restore the order.
      *
      * <p>A new leader might not report its end offset while the ISR is smaller than {@code min.insync.replicas}. In that case,
      * {@link ElectionResult#commitsBeyondEnd()} is incomplete. Listing committed offsets needs {@code DESCRIBE} on the groups.

@@ -96,7 +96,7 @@ public final class ConsumerGroups {
         return new Builder(admin);
     }
 
-    /** {@return a reader like this one whose {@link #observe} includes share and Streams groups; see {@link Builder#everyType}} */
+    /** {@return a copy of this reader} In the copy, {@link #observe} includes share and Streams groups; see {@link Builder#everyType}. */
     public ConsumerGroups everyType() {
         return new ConsumerGroups(this);
     }
@@ -112,8 +112,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Like {@link #observe()}, but takes partitions and their leaders from the given cluster state instead of describing those topics
-     * again.
+     * Like {@link #observe()}, but takes partitions and their leaders from the given cluster state. The topics in that state are not
+     * described again.
      *
      * @param cluster a state that was observed just now
      * @return the groups by id
@@ -152,7 +152,7 @@ public final class ConsumerGroups {
      * Like {@link #describeTable}, but throws an exception if the group does not exist or cannot be read.
      *
      * @param groupId the group id
-     * @return the table, followed by the details that could not be read, such as the log end of an offline partition
+     * @return the table, followed by a line for each failed read, such as the lookup of the log end offset of an offline partition
      * @throws io.quorate.error.ClusterReadException if the group does not exist, or if the group or its committed offsets could not be read
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */

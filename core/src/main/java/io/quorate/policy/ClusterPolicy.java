@@ -9,8 +9,8 @@ import io.quorate.topic.TopicPolicies;
  * {@code Quorate.policy()} compares it with a cluster.
  *
  * @param topics the declared topics
- * @param access the declared ACLs, quotas and users. The access policy can {@linkplain io.quorate.topic.Ownership own names}, which means
- *     that it manages all resources with those names. If {@code topics} declares no owned names, it inherits those of the access policy
+ * @param access the declared ACLs, quotas and users. If the access policy {@linkplain io.quorate.topic.Ownership owns a name}, the policy
+ *     manages all resources with that name. If {@code topics} declares no owned names, it inherits those of the access policy
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
     /**

@@ -58,8 +58,8 @@ public final class ReadResult<K, V> implements OperationResult {
     }
 
     /**
-     * {@return the offsets to resume from with {@link RecordQuery#fromOffsets}, by partition} A partition whose offsets could not be looked
-     * up is omitted, unless the query has a start offset for that partition.
+     * {@return the next offset to read in each partition} To resume, pass the map to {@link RecordQuery#fromOffsets}. If a partition's
+     * offsets could not be looked up, the map includes the partition only if the query has a start offset for that partition.
      */
     public SortedMap<Integer, Long> nextOffsets() {
         return nextOffsets;

@@ -25,7 +25,7 @@ public interface Finding {
     /** {@return what was found, with its subject and without the remedy; human-readable, so the wording may change} */
     String message();
 
-    /** {@return what to do about it; empty if there is nothing to do, or if the message already says it} */
+    /** {@return what to do about the finding; empty if there is nothing to do, or if the message already includes the remedy} */
     String remedy();
 
     /**

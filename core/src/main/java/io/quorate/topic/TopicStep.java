@@ -106,8 +106,8 @@ public sealed interface TopicStep {
      * @param set the configs to set
      * @param removed the keys that revert to the broker default
      * @param before the effective values, at planning time, of the changed keys and of the other configs that determine the risk of the
-     *     change. If the topic inherits a config or the step removes it, the map also contains the broker defaults for that config, if they
-     *     are known. A broker default is stored under a key such as {@code default of retention.ms}
+     *     change. If the topic inherits a config, or if the step removes a config, the map also contains the broker defaults for that
+     *     config, if they are known. A broker default is stored under a key such as {@code default of retention.ms}
      */
     record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
             implements TopicStep {

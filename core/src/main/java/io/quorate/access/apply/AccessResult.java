@@ -46,7 +46,7 @@ public record AccessResult(
         return after.isAsDeclared();
     }
 
-    /** {@return one {@link PlanReport} entry for each drift and its outcome, including drifts that appeared during the run} */
+    /** {@return one {@link PlanReport} entry per drift, with its outcome} The list includes violations that appeared during the run. */
     public List<PlanReport.Entry> explain() {
         Map<AccessStep, Decision> outcomes = new HashMap<>();
         results.forEach(result -> outcomes.put(

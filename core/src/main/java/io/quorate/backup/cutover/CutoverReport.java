@@ -7,7 +7,7 @@ import java.util.NoSuchElementException;
 import java.util.stream.Collectors;
 
 /**
- * The result of a cutover check: whether clients can switch to the target cluster, rule by rule.
+ * The result of a cutover check: whether clients can switch to the target cluster. The report has one result for each rule.
  *
  * @param sourceClusterId the id of the source cluster
  * @param targetClusterId the id of the target cluster

@@ -42,7 +42,7 @@ public final class SeenCluster {
     }
 
     /**
-     * {@return a builder with the given cluster state, in which all other data is marked as unavailable}
+     * {@return a builder with the given cluster state} The builder initially marks all other data as unavailable.
      *
      * @param state the brokers, topics and topic configs
      */
@@ -71,8 +71,8 @@ public final class SeenCluster {
     }
 
     /**
-     * {@return the record that a group reads next, by committed position} This is the first record at or after the position. The value for
-     * a position is empty if there is no such record.
+     * {@return a map from each committed position to the record that a group reads next} This is the first record at or after the position.
+     * The value for a position is empty if there is no such record.
      */
     public Observed<Map<RecordPosition, Optional<RecordStamp>>> records() {
         return records;

@@ -39,8 +39,9 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
- * listings. To detect whether any may be hidden, the export checks whether it is authorized to describe a topic or group with an unused
- * name. For a complete backup, a principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
+ * listings. To detect whether topics or groups might be hidden, the export checks whether it is authorized to describe a topic or group
+ * with an unused name. For a complete backup, a principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics
+ * and all groups.
  *
  * <p>Each call has its own timeout. Topics, groups and configs are requested in batches of at most 200, and partitions in batches of at
  * most 1000.

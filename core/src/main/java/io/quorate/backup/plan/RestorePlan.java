@@ -56,9 +56,9 @@ public record RestorePlan(
     }
 
     /**
-     * Returns the reasons why this plan no longer matches the target. A planned change that is already in effect, possibly from an earlier
-     * run of this plan, does not make the plan stale. The plan also stays valid if a group has meanwhile committed the offset that the plan
-     * would restore, or a later offset.
+     * Returns the reasons why this plan no longer matches the target. If a planned change is already in effect, for example after an
+     * earlier run of this plan, the plan stays valid. The plan also stays valid if a group has meanwhile committed an offset at or after
+     * the planned offset.
      *
      * @param now a new plan for the same backup and the same options
      * @return human-readable differences; empty if this plan can be applied

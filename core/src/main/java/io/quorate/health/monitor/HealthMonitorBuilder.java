@@ -157,8 +157,8 @@ public final class HealthMonitorBuilder {
 
     /**
      * Makes the monitor assume that the principal is allowed to describe every topic. Use this setting on clusters where the monitor cannot
-     * verify this permission. It has no effect if topics are known to be hidden. If not set, the health check reports the topic list as
-     * unverified.
+     * verify this permission. It has no effect if topics are known to be hidden. Without this setting, the health check on those clusters
+     * reports the topic list as unverified.
      *
      * @return this builder
      */

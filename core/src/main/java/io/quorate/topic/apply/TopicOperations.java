@@ -40,7 +40,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Lists, reads and creates individual topics, and plans increases of their partition counts. To change topics, use {@link TopicReconciler}
+ * Lists, reads and creates individual topics, and makes plans to add partitions. To change topics, use {@link TopicReconciler}
  * or {@code Quorate.configs()}; to delete a topic, use {@link TopicDeletion}.
  *
  * <p>Returned topics include the target replicas of their ongoing reassignments if the principal has DESCRIBE on the cluster.
@@ -133,8 +133,8 @@ public final class TopicOperations {
     }
 
     /**
-     * Creates a topic with the brokers' {@code num.partitions} and {@code default.replication.factor}, as {@link
-     * #create(NewTopic)} does.
+     * Creates a topic with the brokers' {@code num.partitions} and {@code default.replication.factor}. In all other respects, this method
+     * works like {@link #create(NewTopic)}.
      *
      * @param topic the topic name
      * @return the topic, read back from the cluster
@@ -214,9 +214,9 @@ public final class TopicOperations {
     }
 
     /**
-     * Plans to raise the partition count of an existing topic. The same checks run, and the same ACLs are needed, as for a topic that a
-     * policy declares. Changes nothing. To apply the plan, pass it to {@link TopicReconciler#applyPlan}. Applying the plan fails if the
-     * change has a risk that is not in {@code accepted}, or if the topic already has more than {@code total} partitions.
+     * Plans to raise the partition count of an existing topic. This method works as if a policy declared the new count: it runs the same
+     * checks and needs the same ACLs. Changes nothing. To apply the plan, pass it to {@link TopicReconciler#applyPlan}. Applying the plan
+     * fails if the change has a risk that is not in {@code accepted}, or if the topic already has more than {@code total} partitions.
      *
      * @param topic the topic name
      * @param total the partition count afterwards; the plan is empty if the topic has that many
@@ -253,9 +253,9 @@ public final class TopicOperations {
      *
      * <p>The method refuses the change while a reassignment could give the new partitions a wrong replication factor. Kafka takes the
      * factor from an existing partition's replica list, which contains both old and new replicas during a reassignment. Without DESCRIBE on
-     * the cluster, the method cannot list reassignments. In that case, it refuses the change if a partition has an out-of-sync replica and
-     * no fully in-sync partition has the same number of replicas. Kafka offers no way to prevent a reassignment from starting between this
-     * check and the write.
+     * the cluster, the method cannot list reassignments. In that case, it checks each partition that has an out-of-sync replica. That
+     * partition must have the same number of replicas as at least one fully in-sync partition, or the method refuses the change. Kafka
+     * offers no way to prevent a reassignment from starting between this check and the write.
      *
      * @param topic the topic name
      * @param from the current count, which guards against concurrent changes
@@ -329,8 +329,8 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param time the time
      * @return the offsets by partition, or the log end offset if all records are older. Kafka's lookup skips records without a timestamp.
-     *     If this method detects such records, it returns an earlier offset that includes them. This method can fail to detect such
-     *     records, because it uses only the brokers' offset and producer metadata and does not fetch records
+     *     If this method detects records without a timestamp, it returns an earlier offset that includes them. The detection can miss them,
+     *     because this method uses only the brokers' offset and producer metadata and does not fetch records
      * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
@@ -411,8 +411,8 @@ public final class TopicOperations {
     }
 
     /**
-     * Finds the partitions that match a condition, like the filter options of {@code kafka-topics.sh --describe}. Only the topics that this
-     * principal may describe are searched. Changes nothing.
+     * Finds the partitions that match a condition. The conditions correspond to the filter options of {@code kafka-topics.sh --describe}.
+     * Only the topics that this principal may describe are searched. Changes nothing.
      *
      * @param condition the filter
      * @return the partitions, in order; partial if ACLs hide topics, or if topic configs or reassignments could not be read

@@ -45,7 +45,7 @@ import java.util.List;
  *   <li>a quota entity whose name is a wildcard or the word {@code default} (write {@code <default>} instead)
  *   <li>{@code <default>} in the {@code access} section (write {@code "*"} instead)
  *   <li>a name that contains an unresolved template placeholder or an invisible character
- *   <li>a DENY of an operation that brokers never check on that resource
+ *   <li>a DENY that has no effect, because brokers never check the denied operation on the ACL's resource type
  * </ul>
  *
  * <p>{@code hosts: []}, {@code deny: []} and {@code cluster: false} are always refused. If a policy that was exported from a cluster

@@ -40,8 +40,8 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>The run waits until every replica is in the ISR.
  *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default. Raising it earlier would stop every
  *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the cluster's default is left unchanged if
- *       the new {@code min.insync.replicas} would exceed the replication factor of new topics. Raising it would make those topics reject
- *       {@code acks=all} writes.
+ *       the new {@code min.insync.replicas} would exceed the replication factor of new topics. Raising the default would make those topics
+ *       reject {@code acks=all} writes.
  *   <li>If the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, any {@code min.insync.replicas} above the policy's value is
  *       lowered. Only then are replicas removed, because the reverse order would block producers.
  *   <li>Preferred leaders are spread over the brokers and then elected.
@@ -50,8 +50,9 @@ import org.apache.kafka.common.TopicPartition;
  * <p>If the policy is not exact, nothing is removed. {@link ReassignmentPlanner} chooses the leaders, and which replicas to add or remove.
  *
  * <p>Completed steps are not planned again, so a plan that is made after a complete run is empty, and a plan that is made after a crash has
- * only the remaining steps. An ongoing reassignment whose target meets the policy becomes part of the plan, even if its receiving broker is
- * offline. Any other ongoing reassignment is reported as a problem. The planner is deterministic and thread-safe, and has no side effects.
+ * only the remaining steps. If the target of an ongoing reassignment meets the policy, the reassignment becomes part of the plan, even if
+ * its receiving broker is offline. Any other ongoing reassignment is reported as a problem. The planner is deterministic and thread-safe,
+ * and has no side effects.
  */
 public final class DurabilityPlanner {
     private final DurabilityPolicy policy;
@@ -86,8 +87,8 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Plans the steps. Changes nothing. A broker that receives a replica may have a stricter retention or cleanup policy than the leader.
-     * This method only adds a note about such a broker, because {@code state} does not show whether existing records would be deleted. The
+     * Plans the steps. Changes nothing. If a replica is added on a broker with a stricter retention or cleanup policy than the leader, this
+     * method only adds a note to the plan. The reason is that {@code state} does not show whether existing records would be deleted. The
      * executor checks for that loss before it starts the plan.
      *
      * @param state the observed cluster state, which must include all sections

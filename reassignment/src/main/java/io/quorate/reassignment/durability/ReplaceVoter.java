@@ -5,7 +5,8 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Restores a controller as a voter after its disk has been replaced. The controller's voter entry still names the lost metadata log
- * directory. Once the controller has caught up, that entry is removed and a new one is added (KIP-853, Kafka 3.9 or later).
+ * directory. Once the controller has caught up, that entry is removed and an entry for the new directory is added (KIP-853, Kafka 3.9 or
+ * later).
  *
  * @param successor the controller with its new disk
  * @param replaced the id of the old metadata log directory

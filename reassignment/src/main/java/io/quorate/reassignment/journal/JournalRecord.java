@@ -19,9 +19,9 @@ public sealed interface JournalRecord {
     int MOST_MOVES = 500;
 
     /**
-     * The first record of a plan. This record is written again when the same plan is started anew, which happens if its previous run has
-     * ended or wrote only part of the plan to the journal. Readers then ignore the earlier records, except for records of throttles and
-     * cordons that must still be restored.
+     * The first record of a plan. This record is written again when the same plan is started anew. A plan starts anew if its previous run
+     * has ended, or if that run wrote only part of the plan to the journal. Readers then ignore the earlier records, except for records of
+     * throttles and cordons that must still be restored.
      *
      * @param planId the id of the plan
      * @param clusterId the id of the cluster that the plan is for
@@ -31,9 +31,9 @@ public sealed interface JournalRecord {
     record PlanBegun(String planId, String clusterId, Instant begunAt, int partitions) implements JournalRecord {}
 
     /**
-     * A part of the plan. It lists partitions of one topic, each with its original replica list and its target replica list. Records of
-     * this type that follow the complete initial plan are amendments. The run writes one when it redirects moves to other brokers, takes
-     * over moves from an earlier run, or adds moves.
+     * A part of the plan. It lists partitions of one topic, each with its original replica list and its target replica list. Once the whole
+     * initial plan is in the journal, each further record of this type amends the plan. The run writes an amendment when it redirects moves
+     * to other brokers, takes over moves from an earlier run, or adds moves.
      *
      * @param topic the topic's name
      * @param topicId its id
@@ -52,7 +52,7 @@ public sealed interface JournalRecord {
     }
 
     /**
-     * A request for the partitions in {@code moves} is about to be sent to the controller.
+     * The run is about to ask the controller to start or cancel the reassignments of the partitions in {@code moves}.
      *
      * @param action the type of request
      * @param moves each partition's replica list before and after its move, as far as the run knows; there must be at least one move and at

@@ -108,7 +108,7 @@ public final class PlanRecords {
     }
 
     /**
-     * Records that the run has finished without reaching its goal, so that a standby process does not keep resuming it.
+     * Records that the run has finished without reaching its goal. The record stops a standby process from repeatedly resuming the run.
      *
      * @param session the run's journal
      * @param at the timestamp

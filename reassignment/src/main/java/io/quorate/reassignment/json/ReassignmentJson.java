@@ -48,7 +48,8 @@ public final class ReassignmentJson {
     }
 
     /**
-     * Writes a plan's rollback: the original replicas, in order, of the partitions that it changes. The brokers choose the log dirs.
+     * Writes a plan's rollback: the original replicas of each partition that the plan changes, in their original order. The brokers choose
+     * the log dirs.
      *
      * @param plan the plan
      * @param out the output stream

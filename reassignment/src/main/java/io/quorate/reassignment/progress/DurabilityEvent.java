@@ -64,7 +64,7 @@ public sealed interface DurabilityEvent {
     }
 
     /**
-     * A step is waiting for conditions to be met. If a step fails, the last event of the run also has this type, and gives the cause.
+     * A step is waiting for conditions to be met. If a step fails, the run ends with a {@code StepWaiting} event that gives the cause.
      *
      * @param position the step and its position
      * @param missing the unmet conditions

@@ -29,7 +29,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
     }
 
     /**
-     * Verifies that these nodes follow the metadata log without being voters, as brokers do.
+     * Verifies that these nodes are observers. An observer, such as a broker, follows the metadata log but does not vote.
      *
      * @param nodeIds the nodes; others may be observers too
      * @return this

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * <p>The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the evidence. The error also names the
  * likely cause if the evidence rules out other causes. If an assertion fails and the check used {@link DeliveryCheck#application}, the
  * application's log and the brokers' files are kept. The error gives the path of the application's log. If the cluster is already closed,
- * or the test does not {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn own} it, the log is kept in {@code java.io.tmpdir}.
+ * or the test does not {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn own} the cluster, the application's log is kept in
+ * {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -165,9 +166,9 @@ public final class DeliveryReport {
      * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
      * <p>This assertion also fails if the application writes to a topic with only one replica. This rule applies only if the check used
-     * {@link DeliveryCheck#application} and injected {@link DeliveryFault#KILL_LEADER} on a cluster with several brokers. The rule does not
-     * apply to a topic that was created during the run on a cluster whose default replication factor is 1. Such a topic makes
-     * {@link #assertConclusive} fail instead.
+     * {@link DeliveryCheck#application} and injected {@link DeliveryFault#KILL_LEADER} on a cluster with several brokers. There is one
+     * exception: if the cluster's default replication factor is 1 and the topic was created during the run, {@link #assertConclusive} fails
+     * instead.
      *
      * @return this
      */
@@ -214,7 +215,8 @@ public final class DeliveryReport {
     }
 
     /**
-     * Asserts that no key went without output for too long. The length of a stall depends on the machine and on the brokers' timeouts.
+     * Asserts that the {@linkplain #longestStall() longest stall} is within the limit. The length of a stall depends on the machine and on
+     * the brokers' timeouts.
      *
      * @param limit the longest acceptable stall
      * @return this

@@ -144,7 +144,7 @@ public final class RollingUpgradeCoordinator {
      * {@link io.quorate.upgrade.Upgrades#resume(Map)}.
      *
      * @param secrets the secret values that the plan's config changes need; the journal does not store them
-     * @return the run; empty if there is none
+     * @return the run; empty if the journal has no unfinished run
      */
     public Optional<UpgradeExecution> resume(Map<String, String> secrets) {
         return launcher.unfinished()
@@ -287,9 +287,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how often to poll the cluster, and how many consecutive polls must agree before a node is stopped or is considered to have
-         * rejoined. By default, three polls must agree. They are 0.1 s apart on a healthy cluster, and up to 2 s apart during a long wait
-         * or after a problem.
+         * Sets how often to poll the cluster, and how many consecutive polls must agree that a node is safe to stop or has rejoined the
+         * cluster. By default, three polls must agree. They are 0.1 s apart on a healthy cluster, and up to 2 s apart during a long wait or
+         * after a problem.
          *
          * @param interval the time between polls; must be positive
          * @param agreeing the number of consecutive polls that must agree; must be at least 1
@@ -429,8 +429,8 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Assumes that the principal may describe every topic when Quorate cannot verify this. A run is still refused if topics are known
-         * to be hidden from the principal.
+         * Assumes that the principal is authorized to describe every topic. The assumption applies only if Quorate cannot verify the
+         * authorization. A run is still refused if topics are known to be hidden from the principal.
          *
          * @return this builder
          */

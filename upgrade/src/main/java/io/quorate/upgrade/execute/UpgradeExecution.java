@@ -63,7 +63,7 @@ public final class UpgradeExecution implements AutoCloseable {
 
     /**
      * Lets the run continue if it is waiting for approval after restarting the first node of a role, such as the first broker. Returns
-     * immediately. If the run is not waiting yet, the approval applies to its next wait.
+     * immediately. If the run is not waiting yet, the approval applies the next time that the run waits for approval.
      */
     public void approve() {
         control.approve();
@@ -104,7 +104,7 @@ public final class UpgradeExecution implements AutoCloseable {
     }
 
     /**
-     * Stops executing an unfinished run without completing the restarts in progress, so nodes may be left down. If you start the same plan
+     * Stops executing an unfinished run. The restarts in progress are not completed, so nodes may be left down. If you start the same plan
      * again with the same journal, the run brings those nodes back up and resumes. Does nothing if the run has ended.
      *
      * <p>This method waits until the run has finished its current call to Kafka or to the

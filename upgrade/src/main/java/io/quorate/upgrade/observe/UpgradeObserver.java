@@ -377,8 +377,8 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets the {@link BrokerLifecycle} that queries the hosts. If not set, the observer cannot determine the nodes' patch releases and
-         * Java versions, or whether clients use deprecated API versions.
+         * Sets the {@link BrokerLifecycle} that queries the hosts. Without a lifecycle, the observer cannot determine the nodes' patch
+         * releases and Java versions, or whether clients use deprecated API versions.
          *
          * @param value the lifecycle of the nodes; only its read-only methods are called
          * @return this builder

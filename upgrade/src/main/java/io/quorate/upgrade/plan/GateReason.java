@@ -29,7 +29,9 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
         ALREADY_UNDER_MIN_ISR,
         /** A replica is out of sync, and the policy requires full replication. */
         UNDER_REPLICATED,
-        /** The controller quorum would lose its majority or the spare voter that {@link RestartPolicy#quorumRule()} requires. */
+        /**
+         * The controller quorum would lose its majority, or would lose the spare voter that {@link RestartPolicy#quorumRule()} requires.
+         */
         QUORUM,
         /** A node is unexpectedly down. */
         NODE_DOWN,

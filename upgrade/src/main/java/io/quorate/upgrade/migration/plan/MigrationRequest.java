@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Specifies the KRaft controllers that replace ZooKeeper, and the node settings that the migration needs. Immutable. */
+/** A request to migrate from ZooKeeper to KRaft. It specifies the new controllers and the required node settings. Immutable. */
 public final class MigrationRequest {
     private final Map<Integer, Endpoint> controllers;
     private final String listener;
