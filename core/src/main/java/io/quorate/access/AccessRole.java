@@ -28,7 +28,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>The operations are those that brokers require since Kafka 2.8. Older brokers also require {@code IDEMPOTENT_WRITE} on the cluster for
  * producers. Grant that operation separately.
  *
- * <p>Later releases may add roles. They never add ACLs to an existing role.
+ * <p>Later releases may add roles, but no release adds ACLs to an existing role.
  */
 public enum AccessRole {
     /** Reads records of topics. Consumers and share consumers also need {@link #GROUPS}. */
@@ -130,8 +130,8 @@ public enum AccessRole {
         }
     },
     /**
-     * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no ACLs that allow only these
-     * operations, so this role also allows changing ACLs and any topic config. Accepts only the name {@code *}.
+     * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no ACLs that allow only reassigning and
+     * throttling, so this role also allows changing ACLs and any topic config. Accepts only the name {@code *}.
      */
     REASSIGN("reassign") {
         @Override

@@ -16,9 +16,9 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * you decide anything about a whole broker or cluster. Immutable.
  *
  * <p>If topics are hidden, or Quorate cannot verify that the listing is complete, Quorate's health check reports the status
- * {@code UNKNOWN}. Quorate's metrics then report the totals of unhealthy partitions as {@code NaN}. In two cases, an unverified listing
- * causes only an {@code INFO} finding instead. The first case is a Kafka service that does not support the verification. The second case is
- * a health policy that ignores log dirs, because the verification needs the log dirs to find hidden topics.
+ * {@code UNKNOWN}. Quorate's metrics then report the totals of unhealthy partitions as {@code NaN}. However, an unverified listing causes
+ * only an {@code INFO} finding if the Kafka service does not support the verification, or if the health policy ignores log dirs. Without
+ * the log dirs, the verification cannot find hidden topics.
  */
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";
@@ -123,7 +123,7 @@ public final class TopicVisibility {
     }
 
     /**
-     * Returns a {@link Gap} that names the topics that match the predicate and are known to be hidden.
+     * Returns a {@link Gap} that names the {@linkplain #hiddenTopics() hidden topics} among the selected topics.
      *
      * @param selected selects topics by name
      * @return the gap; empty if no selected topic is known to be hidden

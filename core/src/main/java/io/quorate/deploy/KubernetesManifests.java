@@ -64,7 +64,7 @@ public final class KubernetesManifests {
         return new Builder(topology);
     }
 
-    /** {@return the topology as it is rendered and deployed, in which the internal host of each node is the DNS name of its pod} */
+    /** {@return the topology that the manifests deploy} The internal host of each node is the DNS name of its pod. */
     public ClusterTopology topology() {
         return topology;
     }
@@ -123,8 +123,8 @@ public final class KubernetesManifests {
 
         /**
          * Sets the image of the Kafka container and of the init container that formats the storage. The default is {@code apache/kafka}.
-         * The image must contain the topology's Kafka release in {@code /opt/kafka}, and run as user 1000, as a mirror of
-         * {@code apache/kafka} does.
+         * The image must contain the topology's Kafka release in {@code /opt/kafka}, and must run as user 1000. A mirror of
+         * {@code apache/kafka} meets both requirements.
          *
          * @param reference the image reference, such as {@code registry.example.com/apache/kafka}. If it has no tag or digest, the
          *     topology's Kafka release is used as the tag

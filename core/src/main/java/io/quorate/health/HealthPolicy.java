@@ -255,10 +255,9 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets the sections of the cluster state that are expected to be unavailable. A section may be unavailable because the principal
-         * may not read it, the cluster does not support it, or it was not requested. In these cases, an ignored section produces only an
-         * INFO finding, and the cluster can still be healthy. Any other failure to read the section is reported as if the section were not
-         * ignored. By default, every section is required.
+         * Sets the sections of the cluster state that are expected to be unavailable. An ignored section produces only an INFO finding if
+         * access to it is denied, if the cluster does not support it, or if it was not requested. The cluster can then still be healthy.
+         * Any other failure to read the section is reported as if the section were not ignored. By default, every section is required.
          *
          * <p>Brokers and topics cannot be ignored. If you ignore the quorum, the health check cannot detect that the brokers' metadata is
          * stale.
@@ -304,9 +303,9 @@ public final class HealthPolicy {
 
         /**
          * Makes {@code retention-at-risk} an INFO finding instead of a warning. The finding warns of KAFKA-17584: after a dynamic log
-         * config change, a broker may ignore a retention time that is set in hours or minutes, and retain records for seven days instead.
-         * Call this method if every broker has the fix, as Kafka 3.7.2 and 3.8.1 do. Quorate cannot detect the fix, because brokers do not
-         * report their patch release.
+         * config change, a broker may ignore a retention time that is set in hours or minutes. The broker then retains records for seven
+         * days instead. Call this method if every broker has the fix, as Kafka 3.7.2 and 3.8.1 do. Quorate cannot detect the fix, because
+         * brokers do not report their patch release.
          *
          * @return this builder
          */

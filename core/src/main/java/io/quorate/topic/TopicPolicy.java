@@ -76,7 +76,7 @@ public final class TopicPolicy {
     }
 
     /**
-     * Starts a policy for every topic whose entire name matches a pattern. It detects drift, but creates no topics.
+     * Starts a policy for every topic whose entire name matches a pattern. The policy detects drift, but creates no topics.
      *
      * @param pattern a {@linkplain Pattern regular expression}
      * @return the builder
@@ -129,8 +129,8 @@ public final class TopicPolicy {
 
     /**
      * {@return whether the policy is exact} An exact policy reports each undeclared config override as a violation. Every violation of an
-     * exact policy counts as {@linkplain TopicPolicies#isHarmful harmful}, so it fails the topic check that an application runs at
-     * start-up.
+     * exact policy counts as {@linkplain TopicPolicies#isHarmful harmful}. If an application checks its topics at start-up, a harmful
+     * violation makes that check fail.
      */
     public boolean isExact() {
         return traits.contains(Trait.EXACT);
@@ -395,8 +395,8 @@ public final class TopicPolicy {
 
         /**
          * Reports each undeclared config override as a violation. Every violation of this policy then counts as
-         * {@linkplain TopicPolicies#isHarmful harmful}, so it fails the topic check that an application runs at start-up. By default,
-         * undeclared overrides are reported for information only.
+         * {@linkplain TopicPolicies#isHarmful harmful}. If an application checks its topics at start-up, a harmful violation makes that
+         * check fail. By default, undeclared overrides are reported for information only.
          *
          * @return this builder
          */

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A planned change to an existing cluster, as returned by {@link ClusterTopology#changeFrom}. It contains the topology from which to
- * generate the new files, and the ordered steps. This class executes no step: you start and stop nodes yourself, and run the other steps
+ * A planned change to an existing cluster, as returned by {@link ClusterTopology#changeFrom}. It contains the ordered steps, and the
+ * topology from which to generate the new files. This class executes no step: you start and stop nodes yourself, and run the other steps
  * with {@code Reassignments} and {@code Upgrades}. Immutable and thread-safe.
  */
 public final class TopologyChange {
@@ -34,7 +34,10 @@ public final class TopologyChange {
         DECOMMISSION,
         /** Stops one retired node, unregisters it, and removes it from the quorum. */
         RETIRE,
-        /** Restarts the remaining nodes whose settings change, one at a time. To do so, use {@code UpgradeRequest.restartFor(change)}. */
+        /**
+         * Restarts each remaining node if its settings change. The nodes restart one at a time. To run this step, use
+         * {@code UpgradeRequest.restartFor(change)}.
+         */
         RESTART
     }
 

@@ -55,12 +55,13 @@ import org.apache.kafka.common.TopicPartition;
  * {@linkplain DurabilityPlan durability plans}. For timeouts and other settings, use {@link ReassignmentExecutor#builder(Quorate)} or
  * {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
  *
- * <p>Planning includes a retention check, because the retention time, retention size and cleanup policy can differ between brokers. A plan
- * is refused if it gives a replica or leadership to a broker that would delete records that the partition's current leader keeps. To accept
- * the loss, use {@link ReassignmentRequest.Builder#allowDataLossOn}. If the receiving broker would delete records sooner than the leader,
- * but no existing record is affected yet, the plan has a warning and is not refused. The check does not fail merely because configs or
- * offsets cannot be read. A run (one execution of a plan) repeats the check while it moves replicas, using configs that are up to a minute
- * old. If the check fails, the run cancels its reassignments and stops. A rollback is not checked.
+ * <p>Planning includes a retention check, because the retention time, retention size and cleanup policy can differ between brokers. The
+ * check compares a partition's current leader with each broker that receives a replica or leadership. If the receiving broker would delete
+ * records that the leader keeps, the plan is refused. To accept the loss, use {@link ReassignmentRequest.Builder#allowDataLossOn}. If the
+ * receiving broker would delete records sooner than the leader, but no existing record is affected yet, the plan has a warning and is not
+ * refused. The check does not fail merely because configs or offsets cannot be read. A run (one execution of a plan) repeats the check
+ * while it moves replicas, using configs that are up to a minute old. If the check fails, the run cancels its reassignments and stops. A
+ * rollback is not checked.
  *
  * <p>Needs Kafka 2.4 or later. Immutable and thread-safe.
  */
@@ -174,8 +175,9 @@ public final class Reassignments {
 
     /**
      * Reads the cluster and plans how to make the cluster survive the loss of a broker. The plan changes controllers, replicas and
-     * {@code min.insync.replicas} in a safe order. Changes nothing. The policy can name nodes that have been permanently removed. If such a
-     * node still appears to be running, this method waits up to 10 s, because Kafka takes that long to notice that a node has stopped.
+     * {@code min.insync.replicas} in a safe order. Changes nothing. The policy can {@linkplain DurabilityPolicy.Builder#retire retire}
+     * nodes that have been permanently removed. If a retired node still appears to be running, this method waits up to 10 s, because Kafka
+     * takes that long to notice that a node has stopped.
      *
      * @param policy how durable the cluster should be; the defaults are 3 replicas, 2 of them in sync, and 3 controllers
      * @return the steps; a plan that cannot be executed has {@link DurabilityPlan#problems}
@@ -199,8 +201,8 @@ public final class Reassignments {
      * were created on that broker or log dir after planning.
      *
      * <p>A topic filter is stored as the names of the topics that it matched, so the plan excludes topics that were created later. Some
-     * goals, such as a decommission, cover whole brokers. A plan with such a goal and a filter is refused if a new topic has replicas on
-     * those brokers, because the original filter might have matched the new topic.
+     * goals, such as a decommission, cover whole brokers. If a new topic has replicas on those brokers and the plan has a filter, the plan
+     * is refused, because the original filter might have matched the new topic.
      *
      * @param json the result of {@link ReassignmentPlan#toJson()}
      * @return the plan, with the same {@link ReassignmentPlan#fingerprint()}. The plan has problems if the cluster could not be read
@@ -295,12 +297,12 @@ public final class Reassignments {
     }
 
     /**
-     * Resumes a durability run that stopped early while it was moving replicas, using only the journal. A run that stopped in any other
+     * Uses only the journal to resume a durability run that stopped early while it was moving replicas. A run that stopped in any other
      * step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
      *
-     * <p>If a broker has died while receiving replicas, the run copies those replicas to another broker. However, if some replicas had
-     * already been fully copied to that broker before it died, the run cannot be resumed until you start the broker. Alternatively,
-     * decommission the broker, using the same journal, and make a new durability plan.
+     * <p>If a broker has died while receiving replicas, the run copies those replicas to another broker. However, if the dead broker had
+     * already received some replicas in full, you must start the dead broker before you can resume the run. Alternatively, decommission the
+     * dead broker, using the same journal, and make a new durability plan.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
@@ -372,7 +374,7 @@ public final class Reassignments {
     }
 
     /**
-     * Checks that the partitions listed in a JSON file have the replicas, replica order and log dirs that it specifies, like
+     * Checks that the partitions listed in a JSON file have the replicas, replica order and log dirs that the file specifies, like
      * {@code kafka-reassign-partitions.sh --verify}. Changes nothing: unlike the script, it removes no throttle.
      *
      * @param assignment the file that was executed

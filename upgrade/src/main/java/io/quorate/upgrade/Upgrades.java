@@ -152,8 +152,8 @@ public final class Upgrades {
     }
 
     /**
-     * Sets the socket factory that is used during planning and migration to connect to controllers with TLS listeners. The default is plain
-     * sockets.
+     * Sets the socket factory for controllers that have TLS listeners. Planning and migration use the factory to connect to those
+     * controllers. The default is plain sockets.
      *
      * @param value a socket factory from {@link io.quorate.observe.ClientSockets#of}
      * @return a copy with this setting
@@ -247,8 +247,8 @@ public final class Upgrades {
 
     /**
      * Resumes the unfinished run in the journal, whether it was begun by {@link #start}, {@link #finalizeUpgrade} or {@link #rollBack}. The
-     * run uses the plan that is stored in the journal. This method also resumes a run that was blocked or aborted. To avoid resuming such a
-     * run, a standby process should check {@link #status()} first. This method never begins a new finalization.
+     * run uses the plan that is stored in the journal. This method also resumes a run that was blocked or aborted. To avoid resuming a
+     * blocked or aborted run, a standby process should check {@link #status()} first. This method never begins a new finalization.
      *
      * @param secrets the secrets of the plan's config changes, which the journal does not store
      * @return the run, with the same id; empty if there is none
@@ -272,8 +272,8 @@ public final class Upgrades {
     }
 
     /**
-     * Abandons the unfinished run, so that another plan can be started. The journal's fencing token is not reset. No node is changed or
-     * started.
+     * Abandons the unfinished run, so that another plan can be started. The journal's
+     * {@linkplain io.quorate.upgrade.lifecycle.Fence fencing token} is not reset. No node is changed or started.
      *
      * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
@@ -290,7 +290,7 @@ public final class Upgrades {
      *
      * @param request the new controllers, which the lifecycle must also be able to manage
      * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
-     * @param zooKeeper the brokers' ZooKeeper, with their chroot
+     * @param zooKeeper access to the brokers' ZooKeeper; it must use the same chroot as the brokers
      * @return the migration, ready to be planned
      */
     public ZooKeeperMigration migration(

@@ -14,8 +14,8 @@ import java.util.TreeMap;
  * Decides what a restore does, in this order:
  *
  * <ol>
- *   <li>The target's cluster id and features are compared with the backup. If the cluster id differs, offsets and per-broker configs do not
- *       apply.
+ *   <li>The target's cluster id and features are compared with the backup. If the cluster id differs, the backup's exact offsets and
+ *       per-broker configs do not apply.
  *   <li>Missing topics are created with their configs. Existing topics are compared with the backup.
  *   <li>Configs, quotas and ACLs that are missing or different are set. If the target already has topics, a change that is risky or lowers
  *       a limit needs {@link RestoreOptions.Builder#consent}. A config change that could lock clients out needs consent on any target.
@@ -23,8 +23,8 @@ import java.util.TreeMap;
  *       backup. Otherwise, offsets are looked up by timestamp if you chose {@link OffsetRestore#BY_TIMESTAMP}.
  * </ol>
  *
- * <p>Nothing is ever deleted. No partition or replica is removed, and no committed offset is removed or moved backwards. Items whose state
- * on the target cannot be read are left unchanged. Planning has no side effects.
+ * <p>Nothing is ever deleted. No partition or replica is removed, and no committed offset is removed or moved backwards. If the state of an
+ * item cannot be read from the target, the item is left unchanged. Planning has no side effects.
  */
 public final class RestorePlanner {
     private RestorePlanner() {}

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  *
  * @param groupId the group id
  * @param status the worst status of any of its partitions
- * @param reason a human-readable reason, which names the partition
+ * @param reason a human-readable reason for the status. If one partition causes the status, the reason names that partition
  * @param lag the total lag; empty if the committed offsets could not be read
  * @param maxLag the largest partition lag, in offsets; empty if no partition has a known lag. Also empty if the lag of some partitions is
  *     unknown and the lag of all other partitions is 0

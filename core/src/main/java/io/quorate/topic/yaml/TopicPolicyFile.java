@@ -53,17 +53,17 @@ import java.util.List;
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *
  * <p>A {@code KafkaTopic} may be a YAML document or an item of a Kubernetes {@code List}. This class reads its {@code partitions},
- * {@code replicas} and {@code config}, and takes the topic name from {@code spec.topicName}, or else from {@code metadata.name}. It skips
- * Kafka's internal topics, and resources of other kinds, including {@code KafkaUser}. Values are converted in the same way as by
+ * {@code replicas} and {@code config}, and takes the topic name from {@code spec.topicName}, or else from {@code metadata.name}. This class
+ * skips Kafka's internal topics, and resources of other kinds, including {@code KafkaUser}. Values are converted in the same way as by
  * {@code kubectl}. For example, Helm may render a number as {@code 8.64e+07}, which is read as 86400000 unless it is in quotes.
  *
  * <p>A Strimzi file is refused if its topics belong to more than one cluster, or if {@code partitions}, {@code replicas}, {@code config} or
  * {@code topicName} is outside {@code spec}. A file is also refused if an annotation makes Strimzi ignore one of its resources
  * ({@code strimzi.io/managed: "false"}, {@code strimzi.io/pause-reconciliation: "true"}).
  *
- * <p>In both Strimzi resources and scripts, a topic that is declared without a replication factor gets the cluster's default. A topic that
- * is declared there without a partition count is never created by a reconciler. If such a topic already exists, it is still checked against
- * its declaration.
+ * <p>In both Strimzi resources and scripts, a topic that is declared without a replication factor gets the cluster's default. If a resource
+ * or script gives no partition count, a reconciler never creates the topic. If that topic already exists, it is still checked against its
+ * declaration.
  *
  * <p>A shell script or Windows batch file is read as text, up to 2 MiB, including commands wrapped in {@code docker exec}, {@code sh -c} or
  * {@code ssh}. Files that it calls are not followed, and all its commands are assumed to target one cluster. Variables are allowed in the

@@ -208,8 +208,9 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets a controller's endpoint. This is needed for controllers that are not brokers, because the cluster only reports the endpoints
-         * of voters. If not set, the endpoint of a node that is not yet a voter is taken from its broker configs.
+         * Sets a controller's endpoint. If a controller is neither a voter nor a broker, you must set its endpoint, because the cluster
+         * reports only the endpoints of voters. If not set, the endpoint of a node that is not yet a voter is taken from its broker
+         * configs.
          *
          * @param nodeId the controller's node id
          * @param endpoint its controller listener
@@ -222,9 +223,9 @@ public final class DurabilityPolicy {
 
         /**
          * Names permanently removed nodes, such as a broker that was emptied and stopped. Executing the plan unregisters them and removes
-         * them from the quorum's voters. A node that still runs or hosts replicas is left alone, and the {@link DurabilityChecklist} then
-         * reports that the policy is not met. If not set, no node is retired. Before Kafka 4.0, a stopped broker is indistinguishable from
-         * an unregistered broker, so every new plan unregisters these nodes again.
+         * them from the quorum's voters. If a node is still running or still hosts replicas, it is left alone, and the
+         * {@link DurabilityChecklist} reports that the policy is not met. If not set, no node is retired. Before Kafka 4.0, a stopped
+         * broker is indistinguishable from an unregistered broker, so every new plan unregisters these nodes again.
          *
          * @param nodeIds their node ids
          * @return this builder
@@ -236,8 +237,8 @@ public final class DurabilityPolicy {
 
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. Such a plan is then accepted with a warning. By default, this is not allowed on any broker. This setting is stored
-         * with the plan.
+         * leader keeps. If a plan would lose records on these brokers, the plan is accepted with a warning. By default, the loss is not
+         * allowed on any broker. This setting is stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder

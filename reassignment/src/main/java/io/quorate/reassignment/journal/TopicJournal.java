@@ -23,8 +23,9 @@ import java.util.Objects;
  * releases up to 2026-12-26 (see the changelog) write no lease, so an owner that runs such a release is fenced immediately. Readers see
  * committed records only.
  *
- * <p>A missing topic is created with one partition and three replicas, or one replica per broker in a smaller cluster. Its
- * {@code min.insync.replicas} is one less than its replication factor, but at least 1. Unclean leader election is disabled. Thread-safe.
+ * <p>If the topic does not exist, the journal creates it with one partition and three replicas. If the cluster has fewer than three
+ * brokers, the topic gets one replica per broker. The topic's {@code min.insync.replicas} is one less than its replication factor, but at
+ * least 1. Unclean leader election is disabled. Thread-safe.
  */
 public final class TopicJournal implements ReassignmentJournal {
     private static final String TOPIC = "__quorate_reassignment";
@@ -106,8 +107,8 @@ public final class TopicJournal implements ReassignmentJournal {
         }
 
         /**
-         * Sets how long an owner may go without renewing its lease before another process takes over. {@code open} waits up to that long
-         * after a crash.
+         * Sets how long a lease lasts if the owner does not renew it. After that time, another process can take over. If the owner has
+         * crashed, {@code open} waits up to that long.
          *
          * @param duration the duration of the lease; must be at least 3 s. The default is 30 s.
          * @return this builder

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plan of the replica moves that achieve the goal of a {@link ReassignmentRequest}. The plan includes the reason for each move, and a
- * lower bound on the amount that any plan with the same rules and balance would have to move. If the goal cannot be reached, the plan lists
- * the problems instead.
+ * {@linkplain #bound() lower bound}. Any plan with the same rules and balance must move at least that many replicas and bytes. If the goal
+ * cannot be reached, the plan lists the problems instead.
  *
  * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
  */
@@ -100,8 +100,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * {@return the replica placement that the plan was made from} A rollback restores each partition's replica list, including the order of
-     * its replicas, from this placement.
+     * {@return the replica placement that the plan was made from} A rollback uses this placement to restore each partition's replicas and
+     * their order.
      */
     public ReplicaMap before() {
         return before;

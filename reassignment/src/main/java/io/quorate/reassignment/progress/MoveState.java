@@ -36,7 +36,7 @@ public enum MoveState {
         this.settled = settled;
     }
 
-    /** {@return whether this state is final} The run takes no further action on a move in a final state, whether or not it succeeded. */
+    /** {@return whether this state is final} The run takes no further action on a move in a final state, even if the move failed. */
     public boolean isSettled() {
         return settled;
     }

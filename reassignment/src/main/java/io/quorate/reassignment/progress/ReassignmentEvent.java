@@ -105,8 +105,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A broker that was to receive replicas is offline, or the log dir for those replicas has failed. The moves to that broker were
-     * cancelled. They are redirected to other brokers if the plan allows it; otherwise they wait for the broker.
+     * A destination broker is offline, or the log dir for its new replicas has failed. The moves to that broker were
+     * cancelled. If the plan allows it, the moves are redirected to other brokers. Otherwise the moves wait for the destination broker.
      *
      * @param broker its node id
      * @param cancelled the partitions that were being copied to it
@@ -159,7 +159,7 @@ public sealed interface ReassignmentEvent {
 
     /**
      * A reassignment can never complete, because the same broker is being both added and removed. This happens on Kafka 4.3 if a client
-     * tries to undo a reassignment by reassigning the partition to its original replicas, instead of cancelling it.
+     * tries to undo a reassignment by reassigning the partition to its original replicas, instead of cancelling the reassignment.
      *
      * @param partition the partition
      * @param mine {@code true} if the partition belongs to this plan. The run then cancels the reassignment and starts it again

@@ -141,7 +141,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that no partition went without an acknowledgement for longer than the given time within one phase.
+     * Verifies that each partition's longest gap in acknowledgements is at most the given time. Only the named phase is measured.
      *
      * @param phase the phase name that was passed to {@link io.quorate.testkit.load.Workload#mark(String)}
      * @param longest the maximum gap

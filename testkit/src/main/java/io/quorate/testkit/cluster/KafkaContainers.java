@@ -20,8 +20,8 @@ import org.testcontainers.kafka.KafkaContainer;
  *
  * <p>The returned cluster supports the same operations as a cluster from {@link TestCluster#connect(Map)}. Its nodes can also be
  * {@linkplain TestCluster#pause paused} and resumed. Any other operation on a node, such as stopping or killing it, throws an
- * {@link UnsupportedOperationException} and changes nothing. These operations are unsupported because a restarted container would get a
- * different port. {@link TestCluster#close()} undoes any injected faults that are still active, and resumes paused containers. It never
+ * {@link UnsupportedOperationException} and changes nothing. Those other operations are unsupported because a restarted container would get
+ * a different port. {@link TestCluster#close()} undoes any injected faults that are still active, and resumes paused containers. It never
  * stops a container.
  *
  * <p>Requires {@code org.testcontainers:testcontainers-kafka} 2.x or {@code org.testcontainers:kafka} 1.21.
@@ -58,7 +58,7 @@ public final class KafkaContainers {
     /**
      * Connects to a cluster that runs in the given containers, which may be instances of any container class. Use this method for a secured
      * listener, for several brokers, and for the deprecated {@code org.testcontainers.containers.KafkaContainer}. A container is matched to
-     * its broker by the port that the broker advertises. A node whose container is not passed cannot be paused.
+     * its broker by the port that the broker advertises. You can pause a node only if you pass its container.
      *
      * @param clientConfig {@code bootstrap.servers} and any security settings
      * @param containers the running containers of the brokers, at least one

@@ -16,14 +16,14 @@ public interface Fault extends AutoCloseable {
      * Undoes the fault, unless it is already undone. Waits for a restarted node to rejoin, but not for the cluster to recover. To wait for
      * recovery, use {@link Recovery}.
      *
-     * @throws FaultException if it cannot be undone
+     * @throws FaultException if the fault cannot be undone
      */
     void undo();
 
     /**
      * Undoes the fault.
      *
-     * @throws FaultException if it cannot be undone
+     * @throws FaultException if the fault cannot be undone
      */
     @Override
     default void close() {

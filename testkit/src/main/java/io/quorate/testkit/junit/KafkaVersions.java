@@ -12,9 +12,9 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs a test once for each of the given Kafka releases. On a method, this annotation replaces {@code @Test}. If it is on a class, all
- * tests and nested classes run on one release before any test runs on the next release. JUnit calls the class's {@code @BeforeAll} and
- * {@code @AfterAll} methods only once, and no cluster is injected into them. Needs JUnit 5.13 or later.
+ * Runs a test once for each of the given Kafka releases. On a method, this annotation replaces {@code @Test}. If this annotation is on a
+ * class, all tests and nested classes run on one release before any test runs on the next release. JUnit calls the class's
+ * {@code @BeforeAll} and {@code @AfterAll} methods only once, and no cluster is injected into them. Needs JUnit 5.13 or later.
  *
  * <pre>{@code
  * @KafkaVersions({"3.9.2", "4.3.1"})

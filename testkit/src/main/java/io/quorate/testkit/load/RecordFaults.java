@@ -4,12 +4,12 @@ package io.quorate.testkit.load;
 /**
  * Counts of anomalies in records and committed offsets. Each anomaly is counted once.
  *
- * @param lost acknowledged records that are missing from a partition that the group read to its end
+ * @param lost acknowledged records that are missing from the log. They count only if the group read their partition to its end
  * @param duplicated extra copies of a record that already appears at an earlier offset
  * @param reordered records that appear after a later record of the same producer in the same partition
  * @param corrupt records that have a wrong magic number, length or checksum, or that were never sent. A corrupted record that was
  *     acknowledged also counts as lost, because the original is not in the log
- * @param abortedRead records of aborted transactions that a {@code read_committed} consumer received
+ * @param abortedRead records that a {@code read_committed} consumer received although their transaction was aborted
  * @param rewritten offsets at which a second read returned a different record than the first read. This means that log truncation removed
  *     records that had already been consumed
  * @param commitRegressions how often the group's committed offset fell below an acknowledged commit, or disappeared. Resetting the group's

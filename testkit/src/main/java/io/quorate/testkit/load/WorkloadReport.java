@@ -139,7 +139,7 @@ public final class WorkloadReport {
     }
 
     /**
-     * {@return the number of records from aborted transactions that a {@code read_committed} consumer received} See
+     * {@return the number of records that a {@code read_committed} consumer received although their transaction was aborted} See
      * {@link RecordFaults#abortedRead()}.
      */
     public long abortedRead() {
@@ -262,8 +262,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the latency from a record's scheduled send time to the end of the poll that returned it. If a record is delivered more than
-     * once, each delivery is measured.
+     * Returns the latency from a record's scheduled send time to the end of the poll that returned the record. If a record is delivered
+     * more than once, each delivery is measured.
      *
      * @return the percentiles
      */

@@ -9,7 +9,8 @@ import java.util.Optional;
  *
  * @param nodeId the node
  * @param line the minor release, or empty if unknown
- * @param exact the release with its patch number, if known. The lifecycle may report the patch number, but the Kafka protocol does not
+ * @param exact the release with its patch number, if known. The {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} may report the patch
+ *     number, but the Kafka protocol does not
  * @param evidence how the version was determined, or why it is unknown
  */
 public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<KafkaVersion> exact, String evidence) {

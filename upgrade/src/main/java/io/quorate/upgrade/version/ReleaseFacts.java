@@ -29,7 +29,7 @@ public record ReleaseFacts(
     }
 
     /**
-     * Returns the highest level of a feature that this release supports.
+     * Returns the highest level at which this release supports a feature.
      *
      * @param feature the feature name
      * @return the level; 0 if the feature is unsupported

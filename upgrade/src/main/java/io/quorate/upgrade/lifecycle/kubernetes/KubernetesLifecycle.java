@@ -42,10 +42,10 @@ import org.jspecify.annotations.Nullable;
  * Upgrades Kafka in StatefulSets with {@code updateStrategy: OnDelete}. This lifecycle first changes the pod template, which does not
  * restart any pod. It then deletes one pod, and Kubernetes recreates that pod from the new template.
  *
- * <p>If {@code KubernetesManifests} generated the manifests, settings are written to the ConfigMap. Otherwise they are written as the
- * environment variables that the Apache Kafka image reads. This lifecycle refuses a config change that would have no effect. It refuses to
- * change a config whose old or new value is sensitive, such as a password, and to overwrite a value that comes from a Kubernetes Secret. It
- * also refuses to change a cluster that a Kubernetes operator manages.
+ * <p>If {@code KubernetesManifests} generated the manifests, settings are written to the ConfigMap. Otherwise the settings are written as
+ * the environment variables that the Apache Kafka image reads. This lifecycle refuses a config change that would have no effect. It refuses
+ * a change if the old or new value is sensitive, such as a password. It refuses to overwrite a value that comes from a Kubernetes Secret.
+ * It also refuses to change a cluster that a Kubernetes operator manages.
  *
  * <p>All pods of a StatefulSet share the template, so a pod that Kubernetes evicts during an upgrade also comes back with the new release.
  * Pods are never deleted by force. In a controlled stop, the time allowed for shutdown is the pod's termination grace period or

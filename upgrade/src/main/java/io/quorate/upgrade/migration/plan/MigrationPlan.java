@@ -67,8 +67,8 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     /**
-     * {@return whether the plan can be started} The preflight must have passed, and the migration must be in a known phase before
-     * finalization.
+     * {@return whether the plan can be started} The preflight must have passed, the current phase must be known, and the migration must not
+     * have been finalized.
      */
     @Override
     public boolean isExecutable() {
@@ -77,9 +77,8 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     /**
-     * Returns the plan as human-readable text.
-     *
-     * @return multi-line text with the current phase, the preflight results, and, for each phase, its restarts and how to roll it back
+     * {@return the plan as multi-line, human-readable text} The text shows the current phase and the preflight results. For each phase, it
+     * also lists the restarts and explains how to roll that phase back.
      */
     @Override
     public String describe() {
