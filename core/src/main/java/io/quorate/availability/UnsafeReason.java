@@ -193,7 +193,7 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * State that the check depends on could not be read.
+     * A required part of the cluster state could not be read.
      *
      * @param gap the missing state and the cause
      */

@@ -241,8 +241,8 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets the topics that the client produces to or consumes from. If not set, all non-internal topics are checked. In that case, a
-         * problem with a topic is an error only if the goal forbids data loss.
+         * Sets the topics that the client produces to or consumes from. If not set, all non-internal topics are checked, and a problem with
+         * a topic is an error only if the goal forbids data loss.
          *
          * @param names the topic names; an empty set selects none
          * @return this builder
@@ -289,8 +289,9 @@ public final class ClientAudit {
         }
 
         /**
-         * Declares that the client runs with a different class path from the audit, for example because its config file is audited by a
-         * separate tool. By default, a class that cannot be loaded from the audit's own class path is an error.
+         * Declares that the client runs with a different class path from the audit, for example because a separate tool audits the client's
+         * config file. If the audit cannot load a configured class, the finding then has severity {@code INFO}. By default, that finding is
+         * an error.
          *
          * @return this builder
          */

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The controllers of a cluster and how far each has replicated the metadata log. The active controller is always the leader of this quorum.
- * Note that the controller that {@code Admin.describeCluster()} reports is an arbitrary broker.
+ * In contrast, {@code Admin.describeCluster()} reports an arbitrary broker as the controller.
  *
  * <p>A voter is identified by its node id and its directory id. A controller whose disk was replaced is therefore listed as an observer,
  * while its old directory id is still listed as a voter.
@@ -75,7 +75,8 @@ public record MetadataQuorum(
     }
 
     /**
-     * Returns the running controllers that cannot vote because their voter entry refers to a metadata directory that they no longer have.
+     * Returns the running controllers whose metadata directory was replaced. These controllers cannot vote, because their voter entries
+     * still refer to the old directories.
      *
      * @return the controllers, sorted by node id; usually empty
      */
@@ -136,11 +137,10 @@ public record MetadataQuorum(
     }
 
     /**
-     * Returns how far a node is behind the leader, based on when it was last caught up.
+     * Returns how far a node is behind the leader, based on when the node was last caught up.
      *
      * @param replica a voter or observer
-     * @return the time between the leader's last caught-up time and the replica's, never negative; empty if either is not
-     *     known
+     * @return the difference between the last caught-up times of the leader and the replica, never negative; empty if either is unknown
      */
     public Optional<Duration> behindLeader(QuorumReplica replica) {
         Optional<Instant> leader = leader().flatMap(found -> found.progress().lastCaughtUpAt());

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A Grafana dashboard for the metrics of {@code io.quorate.health.metrics.ClusterMetrics}. It asks for a Prometheus data source
- * when it is opened.
+ * A Grafana dashboard for the metrics of {@code io.quorate.health.metrics.ClusterMetrics}. When you open the dashboard, it asks for a
+ * Prometheus data source.
  */
 public final class GrafanaDashboard {
     private static final String FILE = "quorate-dashboard.json";

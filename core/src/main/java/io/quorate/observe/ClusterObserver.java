@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The brokers are read first, including fenced ones. The active controller is taken from the metadata quorum.
  *   <li>Data that brokers serve locally is requested concurrently. Topics are requested in batches of at most 200, and each online broker
  *       is queried separately. Each call has its own timeout.
- *   <li>Requests that brokers forward to the active controller are sent last, because without a quorum they would delay the others.
+ *   <li>Requests that brokers forward to the active controller are sent last, because without a quorum these requests would delay the other
+ *       requests.
  *   <li>A failed request is recorded as a {@link io.quorate.cluster.Gap} in the affected {@link Section} of the state. A section that could
  *       not be read is therefore never mistaken for an empty section.
  * </ol>
@@ -154,7 +155,7 @@ public final class ClusterObserver {
         /**
          * Sets the sections to read in addition to the brokers. By default, all are read. If a topic has fewer replicas than its
          * {@code min.insync.replicas}, whether it accepts writes depends on the broker's Kafka release. To determine the release in that
-         * case, the observer also reads the features and broker configs that it needs, provided that the principal may read them.
+         * case, the observer also reads the necessary features and broker configs, provided that the principal may read them.
          *
          * @param wanted the sections
          * @return this builder
@@ -227,7 +228,8 @@ public final class ClusterObserver {
         /**
          * Declares that the principal is authorized to describe every topic. The observer cannot verify this if the principal lacks
          * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. In those cases, operations that could harm a hidden
-         * topic refuse to run unless you call this method. Topics that are known to be hidden are reported either way.
+         * topic refuse to run unless you call this method. If the observer detects that ACLs hide a topic, it reports that topic even if
+         * you call this method.
          *
          * @return this builder
          */

@@ -13,8 +13,8 @@ public enum Risk {
     /** Keys map to different partitions, so per-key ordering is lost across the change. */
     ORDERING("maps keys to different partitions"),
     /**
-     * Records that the topic's configs currently retain may be lost. This risk also covers adding partitions to a keyed topic, which
-     * deletes nothing but permanently separates a key's new records from its old ones.
+     * The topic may lose records that its current configs retain. This risk also covers adding partitions to a keyed topic. Adding
+     * partitions deletes nothing, but permanently separates a key's new records from its old ones.
      */
     DATA_LOSS("may delete records that are currently retained"),
     /** Fewer failures are tolerated after the change. */
@@ -28,7 +28,7 @@ public enum Risk {
     PRODUCER_BREAK("may break producers or consumers"),
     /** Replicas must be copied between brokers: {@link Mode#REASSIGN} copies them, at a rate that you choose. */
     HEAVY("copies replicas between brokers"),
-    /** The fix removes a value that no policy declares, which may have been set deliberately. */
+    /** The fix removes a value that no policy declares. Someone may have set that value deliberately. */
     UNKNOWN_OWNER("removes a value that no policy declares"),
     /** The topic id differs from the id in the policy, so this is a different topic with the same name. */
     IDENTITY("affects a different topic of the same name"),

@@ -28,8 +28,8 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     /**
      * Copies the lists. A plan's preconditions and warnings are attached to the list instance that {@link #steps()} returns. If you build a
      * plan from a copy or a part of that list, the new plan loses the preconditions and warnings, even if it equals the original plan. For
-     * example, such a plan adds partitions to a topic that has become compacted since planning, whereas the original plan refuses that
-     * step.
+     * example, suppose that a topic has become compacted since planning. The original plan refuses to add partitions to that topic, but the
+     * new plan adds them.
      */
     public TopicChanges {
         steps = PlannedSteps.copyOf(steps);

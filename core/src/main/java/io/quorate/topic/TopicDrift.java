@@ -57,7 +57,7 @@ public sealed interface TopicDrift extends Finding {
         return Severity.VIOLATION;
     }
 
-    /** {@return whether {@code TopicReconciler} can fix the drift, provided that it has any required {@link TopicConsent}} */
+    /** {@return whether {@code TopicReconciler} can fix the drift, provided that you give every required {@link TopicConsent}} */
     default boolean isFixableOnline() {
         return risk() == Risk.SAFE || risk().canBeConsentedTo();
     }
@@ -314,8 +314,8 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * A topic exists and has an {@linkplain Ownership owned} name, but no policy declares it. Reconciliation never deletes it; use
-     * {@code TopicDeletion} for that.
+     * A topic exists and has an {@linkplain Ownership owned} name, but no policy declares the topic. Reconciliation never deletes the
+     * topic; use {@code TopicDeletion} for that.
      *
      * @param topic the topic name
      * @param severity the severity, which is {@code VIOLATION} if the policies are {@linkplain TopicPolicies.Builder#exact() exact}

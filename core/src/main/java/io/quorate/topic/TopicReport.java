@@ -110,7 +110,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
      *
      * @param mode the allowed changes
      * @param consents the accepted risks, by topic; they take effect only in modes {@link Mode#RECONCILE} and {@link Mode#REASSIGN}
-     * @return the steps, and the drifts that will not be fixed, each with the reason
+     * @return the plan. It lists the steps, and gives a reason for each violation that will not be fixed
      */
     public TopicChanges plan(Mode mode, Set<TopicConsent> consents) {
         return ChangePlanning.plan(this, mode, consents);

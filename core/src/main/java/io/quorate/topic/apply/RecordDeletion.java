@@ -28,8 +28,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Deletes the oldest records of partitions. You first create a plan, which lists the groups that have not yet consumed those records, and
- * then apply the plan. Deleted records cannot be restored.
+ * Deletes the oldest records of partitions. You first create a plan and then apply it. The plan lists the groups that have not yet consumed
+ * those records. Deleted records cannot be restored.
  *
  * <pre>{@code
  * RecordDeletionPlan plan = quorate.recordDeletion().plan("orders", midnight).movingGroups();
@@ -102,14 +102,14 @@ public final class RecordDeletion {
      * at or after that time. The plan deletes all records before that record, but never goes beyond the last stable offset. Changes
      * nothing.
      *
-     * <p>Kafka's timestamp lookup skips records without a timestamp, as if they were old. The plan deletes such records if a record older
-     * than the given time follows them. Otherwise, the plan keeps them and includes a note. To find out whether the lookup skipped any
-     * records that should be kept, this method fetches the record just before the returned offset. The fetch requires both
-     * {@link #checkWith} and READ on the topic.
+     * <p>Kafka's timestamp lookup skips records without a timestamp, as if they were old. If records without a timestamp are followed by a
+     * record that is older than the cutoff time, the plan deletes them. Otherwise, the plan keeps them and includes a note. To find out
+     * whether the lookup skipped any records that should be kept, this method fetches the record just before the returned offset. The fetch
+     * requires both {@link #checkWith} and READ on the topic.
      *
      * <p>If the method cannot fetch that record, it relies on the brokers' metadata, which reveals records without a timestamp in only two
-     * cases. In the first case, an idempotent producer wrote them, and the principal has READ on the topic, which is needed to describe
-     * producers. In the second case, they fill a whole segment, newer records follow them, and the brokers run Kafka 3.0 or newer.
+     * cases. In the first case, an idempotent producer wrote the records, and the principal may describe producers (this needs READ on the
+     * topic). In the second case, the records fill a whole segment, newer records follow them, and the brokers run Kafka 3.0 or newer.
      * Undetected records without a timestamp are deleted as old records, and the plan says that it could not check for them.
      *
      * @param topic the topic
@@ -148,7 +148,7 @@ public final class RecordDeletion {
 
     /**
      * Reads back a plan that another process made. The restored plan has the original offsets; a cutoff time is not looked up again.
-     * {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
+     * If the plan no longer matches the cluster, {@link #apply} refuses the plan and says what has changed. Sends no request.
      *
      * @param json the result of {@link RecordDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint
@@ -180,7 +180,7 @@ public final class RecordDeletion {
      *
      * @param plan the plan
      * @param consents a consent to {@link Risk#DATA_LOSS} for each topic that loses records
-     * @return the result, which is successful if Kafka reports every new log start offset and any planned group offsets were committed
+     * @return the result. It is successful if Kafka reports every new log start offset, and if all planned group offsets were committed
      */
     public OperationResult apply(RecordDeletionPlan plan, Collection<TopicConsent> consents) {
         List<String> problems = new ArrayList<>(plan.problems());

@@ -17,7 +17,7 @@ public interface TopicReassigner {
     /**
      * A request to change replication factors.
      *
-     * @param admin a client of the cluster, which stays open until the reassignment has ended
+     * @param admin a client of the cluster. The caller keeps the client open until the reassignment has ended
      * @param callTimeout the timeout of each call
      * @param time the clock
      * @param replicationFactors the target replication factor, by topic

@@ -59,21 +59,21 @@ import org.slf4j.LoggerFactory;
  * that another client has already applied succeeds as {@code DONE_BY_ANOTHER}. If a change times out, the topic is read again, and the
  * change is repeated once if it was not applied.
  *
- * <p>Besides individual topics, {@link TopicPolicies} can declare name patterns, which configure every matching topic, and rules, which are
- * requirements for all topics. If two patterns declare contradictory values for a setting, that setting is not changed, and the plan names
- * both patterns. Rules and patterns apply to the topics that the principal may describe. If the reconciler detects that ACLs hide other
- * topics, the report says so in a "Not checked" line. Hidden topics do not cause a check to fail.
+ * <p>Besides individual topics, {@link TopicPolicies} can declare name patterns and rules. A pattern configures every matching topic. A
+ * rule is a requirement for all topics. If two patterns declare contradictory values for a setting, that setting is not changed, and the
+ * plan names both patterns. Rules and patterns apply to the topics that the principal may describe. If the reconciler detects that ACLs
+ * hide other topics, the report says so in a "Not checked" line. Hidden topics do not cause a check to fail.
  *
  * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
  * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
  * min ISR. The broker count excludes controllers. It includes stopped brokers, except in ZooKeeper mode.
  *
- * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request for one partition, which counts against a controller
- * mutation quota. If the cluster has dedicated controllers, the response does not reflect a min ISR that is set only on the brokers. To
- * read that value, the reconciler needs {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read, the topic inherits the
- * default min ISR. It then gets one replica on each broker if the cluster has up to three brokers, and the default replication factor
- * otherwise. If the cluster rejects a value that the reconciler chose, the cluster's default is used instead. The result names the chosen
- * values. These values do not become part of the policy, so later checks do not enforce them.
+ * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request for one partition. That request counts against a
+ * controller mutation quota. If the cluster has dedicated controllers, the response does not reflect a min ISR that is set only on the
+ * brokers. To read that value, the reconciler needs {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read, the topic
+ * inherits the default min ISR. The topic then gets one replica on each broker if the cluster has up to three brokers, and the default
+ * replication factor otherwise. If the cluster rejects a value that the reconciler chose, the cluster's default is used instead. The result
+ * names the chosen values. These values do not become part of the policy, so later checks do not enforce them.
  *
  * <p>During a reassignment, the reconciler compares the declaration with the target replication factor, and adds no partitions. Without
  * {@code DESCRIBE} on the cluster, it cannot list reassignments. If a partition then has more replicas than declared and a replica is out
@@ -228,7 +228,7 @@ public final class TopicReconciler {
      * @param changes the plan
      * @return the result of each step, in order; a step is refused if its topic has changed since planning
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
-     * @throws IllegalArgumentException if they were planned for another cluster
+     * @throws IllegalArgumentException if the changes were planned for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      * @deprecated this method does not report the violations that the plan leaves unfixed; use {@link #applyPlan}
      */
@@ -240,14 +240,14 @@ public final class TopicReconciler {
     /**
      * Applies changes that were planned earlier. A step is refused if its topic has changed since planning.
      *
-     * <p>The risk of a step can depend on other configs and on broker defaults. The step is also refused if any of those values has
-     * changed. Adding partitions to a compacted topic requires consent to {@code DATA_LOSS}. If a topic has become compacted since planning
-     * and you did not give that consent, the step that adds partitions is refused. This precondition is stored in the list that
-     * {@link TopicChanges#steps()} returns, so it is not checked for a plan that you build from individual steps.
+     * <p>The risk of a step can depend on other configs and on broker defaults. If one of those configs or defaults has changed, the step
+     * is also refused. Adding partitions to a compacted topic requires consent to {@code DATA_LOSS}. If a topic has become compacted since
+     * planning and you did not give that consent, the step that adds partitions is refused. The check for compaction relies on the list
+     * instance that {@link TopicChanges#steps()} returns. If you build a plan from individual steps, that check is skipped.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan has no {@linkplain TopicChanges#leftOut() unfixed violations}
-     * @throws IllegalArgumentException if it was planned for another cluster
+     * @throws IllegalArgumentException if the plan was made for another cluster
      */
     public OperationResult applyPlan(TopicChanges changes) {
         List<OperationResult> results = new ArrayList<>(apply(changes));
@@ -309,16 +309,16 @@ public final class TopicReconciler {
      * topics and settings, so a producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To fail over
      * from an unresponsive broker in time, the {@code Admin} client needs a {@code request.timeout.ms} of about a sixth of {@code timeout}.
      *
-     * <p>On a busy machine, the client may wait for an unresponsive broker several times longer than {@code request.timeout.ms}. To prevent
-     * this, set {@code metadata.recovery.rebootstrap.trigger.ms} (kafka-clients 4.0 or newer) to just under twice
+     * <p>On a busy machine, the client's wait for an unresponsive broker may last several times as long as {@code request.timeout.ms}. To
+     * prevent this, set {@code metadata.recovery.rebootstrap.trigger.ms} (kafka-clients 4.0 or newer) to just under twice
      * {@code request.timeout.ms}. When the client rebootstraps, it discards the brokers that it has discovered, so list several brokers in
      * {@code bootstrap.servers}. {@code Quorate.connect} sets both the request timeout and the rebootstrap trigger.
      *
      * <p>Policies can declare {@linkplain TopicPolicies#owned() owned names}, which are the topic names and prefixes that the application
      * manages. The check requests the list of all topics from the brokers only if the policies have rules, patterns or owned names, or if
      * it needs to suggest a similar name for a missing topic. If the policies have rules but no owned names, the rules apply to the whole
-     * cluster. The check then reads every topic, so that you can use {@link StartUpResult#failingOn} to fail on any of them. If other
-     * teams' topics do not matter, pass {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
+     * cluster. The check then reads every topic, so that you can use {@link StartUpResult#failingOn} to fail on a drift of any topic. If
+     * other teams' topics do not matter, pass {@link TopicPolicies#forOwnTopics()} to this method and to {@link #start}.
      *
      * @param policies the topics that the application needs
      * @param mode the allowed changes
@@ -340,8 +340,8 @@ public final class TopicReconciler {
     }
 
     /**
-     * Checks the topics that an application uses without declaring them. For example, it warns if a consumed topic does not exist, or a
-     * retry topic is less durable than its main topic. Changes nothing in the cluster.
+     * Checks the topics that an application uses but does not declare. For example, this method warns if a consumed topic does not exist,
+     * or a retry topic is less durable than its main topic. Changes nothing in the cluster.
      *
      * @param usage the topics that the application uses
      * @param timeout the time limit for all calls together
@@ -361,8 +361,8 @@ public final class TopicReconciler {
     /**
      * Applies policies at application start-up, and handles an unreachable cluster according to the start-up policy.
      * {@link TopicStartUp#result()} treats every violation as a failure. Pass that result to {@link StartUpResult#of} to tolerate harmless
-     * differences, as {@link #require} does. Replicas are reassigned only if {@link Builder#reassignWithin} is set, because that can take
-     * hours.
+     * differences, as {@link #require} does. Replicas are reassigned only if {@link Builder#reassignWithin} is set, because a reassignment
+     * can take hours.
      *
      * @param policies the declared topics
      * @param mode the allowed changes
@@ -453,8 +453,8 @@ public final class TopicReconciler {
 
         /**
          * Sets the replication throttle of each broker for reassignments. By default, there is no throttle. If the process is killed, the
-         * throttle stays on the brokers. You can then resume the reassignment if {@code TopicReplicas} recorded its progress in a journal,
-         * or remove the throttle with {@code ThrottleJanitor}.
+         * throttle stays on the brokers. You can then remove the throttle with {@code ThrottleJanitor}. If {@code TopicReplicas} recorded
+         * the reassignment in a journal, you can resume the reassignment instead.
          *
          * @param rate the rate in bytes per second; must exceed the produce rate of the reassigned topics times their new replication
          *     factor

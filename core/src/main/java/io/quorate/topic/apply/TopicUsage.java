@@ -97,7 +97,7 @@ public final class TopicUsage {
         /**
          * Adds a retry or dead-letter topic. Its name does not need to have a recognised suffix.
          *
-         * @param mainTopic the topic that its records come from
+         * @param mainTopic the topic from which failed records are sent to {@code retryTopic}
          * @param retryTopic the name of the retry or dead-letter topic
          * @return this builder
          */

@@ -17,8 +17,8 @@ import java.util.Optional;
  *
  * @param outcome how the run ended
  * @param checklist the checks of the cluster against the policy after the run; empty if the cluster could not be read
- * @param failure why it failed; empty unless the outcome is {@link Outcome#FAILED}
- * @param took how long it took
+ * @param failure why the run failed; empty unless the outcome is {@link Outcome#FAILED}
+ * @param took how long the run took
  */
 public record DurabilityResult(
         Outcome outcome,
@@ -46,9 +46,9 @@ public record DurabilityResult(
     }
 
     /**
-     * Throws if a step of the plan failed, or the final state of a completed run could not be read. This method does not throw if the
-     * caller stopped the run. It also does not throw if the plan could not meet a part of the policy, for example because a static quorum
-     * cannot grow. To require the whole policy, use {@link #requireSuccess()}.
+     * Throws if a step of the plan failed, or the final state of a completed run could not be read. If the caller stopped the run, this
+     * method returns normally. It also returns normally if the plan could not meet a part of the policy, for example because a static
+     * quorum cannot grow. To require the whole policy, use {@link #requireSuccess()}.
      *
      * @return this result
      * @throws KafkaOperationException with the reason for the failure

@@ -48,7 +48,7 @@ public interface JournalSession extends AutoCloseable {
      * the deletion, {@code isSettled()} is still true for the remaining records. Nothing can be appended after this call. The default
      * implementation does nothing, which suits a journal that keeps everything.
      *
-     * @throws JournalException if the records could not be deleted; the remaining records block no other run
+     * @throws JournalException if the records could not be deleted. The remaining records do not block other runs
      */
     default void forget() {}
 

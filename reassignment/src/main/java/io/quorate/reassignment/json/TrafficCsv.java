@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Saves and reads {@link TrafficRates}. Use it to measure traffic at peak time and move replicas at night, or to import rates from a
- * monitoring system.
+ * Saves and reads {@link TrafficRates}. For example, you can save the rates at peak time, and use them to plan a reassignment at night. You
+ * can also import rates from a monitoring system.
  *
  * <pre>
  * # limitation: Consumers that do not commit offsets are not counted.

@@ -118,7 +118,7 @@ public final class ReassignmentRequest {
         return weight;
     }
 
-    /** {@return how the replicas to move and the leaders are chosen} */
+    /** {@return how the planner chooses the leaders and the replicas to move} */
     public PlacementStrategy strategy() {
         return strategy;
     }
@@ -134,7 +134,8 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Returns whether a topic is in scope. Partitions of other topics are not moved, but are included in the load of their brokers.
+     * Returns whether a topic is in scope. If a topic is out of scope, its partitions are not moved, but they are included in the load of
+     * their brokers.
      *
      * @param topic its name
      * @return {@code true} if it may be changed
@@ -273,7 +274,7 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets how the replicas to move and the leaders are chosen. The default is {@link PlacementStrategy#SPREAD_TOPICS}.
+         * Sets how the planner chooses the leaders and the replicas to move. The default is {@link PlacementStrategy#SPREAD_TOPICS}.
          *
          * @param strategy the strategy
          * @return this builder
@@ -344,8 +345,8 @@ public final class ReassignmentRequest {
 
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. Such a plan is then accepted with a warning. By default, this is not allowed for any broker. This setting is stored
-         * with the plan.
+         * leader keeps. If a plan would lose records on one of these brokers, the plan is accepted with a warning. By default, data loss is
+         * not allowed on any broker. This setting is stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder

@@ -38,7 +38,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Finds throttles that a crash or another tool has left behind, and removes those that you name. {@code
- * kafka-reassign-partitions} leaves its throttle until somebody runs it with {@code --verify}.
+ * kafka-reassign-partitions} leaves its throttle until somebody runs the script with {@code --verify}.
  *
  * <pre>{@code
  * ThrottleJanitor janitor = ThrottleJanitor.using(admin);
@@ -102,9 +102,9 @@ public final class ThrottleJanitor {
      * Looks for throttles that no ongoing reassignment needs. Changes nothing. Offline brokers are not queried. The report lists those
      * brokers in {@link ThrottleReport#gaps()}, along with topics that the principal may not describe.
      *
-     * @return the report. It lists no throttles while a tool has a {@linkplain Claim claim} on the cluster or on any node, because a claim
-     *     marks an operation in progress, which may still need its throttle. The report also lists no throttles if the ongoing
-     *     reassignments or the claims could not be read
+     * @return the report. If a tool has a {@linkplain Claim claim} on the cluster or on any node, the report lists no throttles. A claim
+     *     marks an operation in progress, and that operation may still need its throttle. If the ongoing reassignments or the claims could
+     *     not be read, the report also lists no throttles
      * @throws io.quorate.observe.ClusterObservationException if the cluster does not answer at all
      */
     public ThrottleReport observe() {
@@ -244,7 +244,7 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Restores the original throttle configs that earlier reassignment runs recorded in a journal. A run leaves its throttle behind if its
+     * Restores the original throttle configs from the journal of earlier reassignment runs. A run leaves its throttle behind if its
      * process ends early, or if a broker is down during the cleanup. After this call, any ongoing moves of these runs are unthrottled. To
      * continue a run, resume it instead of calling this method.
      *

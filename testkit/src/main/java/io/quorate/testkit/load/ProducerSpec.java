@@ -42,8 +42,8 @@ public final class ProducerSpec {
      * Returns a transactional producer. It ends a transaction after 100 records or one second, whichever comes first, and deliberately
      * aborts every tenth transaction.
      *
-     * @param transactionalId the {@code transactional.id}, which no other producer of the cluster may use; also the producer's name in the
-     *     report
+     * @param transactionalId the {@code transactional.id}, which no other producer of the cluster may use. The report uses this id as the
+     *     producer's name
      * @return the producer
      */
     public static ProducerSpec transactional(String transactionalId) {

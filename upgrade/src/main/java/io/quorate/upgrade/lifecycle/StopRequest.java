@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A request to stop a node's process. It identifies the process, so that a retry cannot stop a process that was started later.
+ * A request to stop a node's process. The request identifies the process, so that a retry cannot stop a process that was started later.
  *
  * @param startId the process to stop, as reported by {@link NodeStatus#startId()}
  * @param mode whether to shut the process down or kill it
- * @param timeout the maximum time to wait for it to exit
+ * @param timeout the maximum time to wait for the process to exit
  */
 public record StopRequest(String startId, StopMode mode, Duration timeout) {
     /**

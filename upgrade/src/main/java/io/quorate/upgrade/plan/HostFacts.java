@@ -10,8 +10,8 @@ import java.util.List;
  *
  * @param java the feature version of the Java runtime that the node starts with, for example 17
  * @param configProblems the settings that prevent the target release from starting
- * @param deprecatedRequests the number of requests that used an API version that Kafka 4.0 no longer supports, counted since the node
- *     started
+ * @param deprecatedRequests the number of deprecated requests since the node started. A request is deprecated if Kafka 4.0 no longer
+ *     supports its API version
  */
 public record HostFacts(
         Observed<Integer> java, Observed<List<ConfigProblem>> configProblems, Observed<Double> deprecatedRequests) {

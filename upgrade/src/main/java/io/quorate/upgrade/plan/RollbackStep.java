@@ -21,7 +21,7 @@ public sealed interface RollbackStep {
     }
 
     /**
-     * Waits until every node has a metadata snapshot that ends after the last feature downgrade. A node of the old release crashes if it
+     * Waits until every node has a metadata snapshot that includes the last feature downgrade. A node of the old release crashes if it
      * replays the metadata record that raised the feature level.
      *
      * <p>A snapshot is made every {@code metadata.log.max.snapshot.interval.ms}, 1 h by default.

@@ -2,13 +2,13 @@
 package io.quorate.upgrade.plan;
 
 /**
- * The partition health required before nodes are stopped, from weakest to strongest. Each level includes the requirements of the weaker
- * ones. The first four follow Cloudera Manager's rolling restart check levels.
+ * How healthy the partitions must be before nodes are stopped. The levels are ordered from weakest to strongest. Each level includes the
+ * requirements of the weaker ones. The first four follow Cloudera Manager's rolling restart check levels.
  */
 public enum SafetyLevel {
     /**
-     * Nothing is checked, not even the quorum. Use this level only for a cluster without clients: otherwise it causes outages and, with
-     * unclean leader election, data loss.
+     * Nothing is checked, not even the quorum. Use this level only for a cluster without clients. If the cluster has clients, this level
+     * causes outages. If unclean leader election is enabled, this level also causes data loss.
      */
     NONE,
     /** No node is unexpectedly down, and a majority of the quorum remains caught up. */

@@ -163,7 +163,7 @@ public final class UpgradeSurvey {
         return traffic;
     }
 
-    /** {@return the topics with record timestamps more than an hour in the future, which Kafka 4.0 rejects by default} */
+    /** {@return the topics with record timestamps more than an hour in the future} By default, Kafka 4.0 rejects such records. */
     public Observed<Set<String>> topicsAheadOfTheClock() {
         return topicsAheadOfTheClock;
     }
@@ -383,8 +383,8 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets the controller broker of a ZooKeeper cluster, which restarts last. If not set, no broker is moved to the end of the restart
-         * order.
+         * Sets the controller broker of a ZooKeeper cluster. That broker restarts last. If not set, no broker is moved to the end of the
+         * restart order.
          *
          * @param nodeId its node id
          * @return this builder
@@ -442,8 +442,8 @@ public final class UpgradeSurvey {
 
         /**
          * Sets how old the records of each topic are. If not set, the planner cannot tell whether a setting would delete or reject records,
-         * so it reports a warning instead of refusing the plan. Such settings are then checked when the plan is executed, before the first
-         * node is stopped.
+         * so it reports a warning instead of refusing the plan. The settings that caused the warning are then checked when the plan is
+         * executed, before the first node is stopped.
          *
          * @param section for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out
          * @return this builder
