@@ -4,9 +4,10 @@ package io.quorate.access;
 import io.quorate.topic.Risk;
 
 /**
- * Your consent to one risk of changing the ACLs or quotas of one principal or quota entity.
+ * Your consent to a risky change of ACLs or quotas. Each consent accepts one risk for one subject.
  *
- * @param subject the subject as it appears in the report, for example {@code User:shop} or {@code quota of user shop}
+ * @param subject the principal, quota or resource that the change affects, for example {@code User:shop} or {@code quota of user shop}.
+ *     Spell the subject as the plan spells it
  * @param risk the accepted risk
  */
 public record AccessConsent(String subject, Risk risk) {

@@ -9,8 +9,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Internal, public only for other packages of Quorate: the text form of ACLs and resource names. A name that ends with {@code *} is a
- * prefix, and {@code *} alone matches all names.
+ * Internal class that formats ACLs, and formats and parses resource names. The class is public only because other Quorate packages use it.
+ * A name that ends with {@code *} is a prefix, and {@code *} alone matches all names.
  */
 public final class AclText {
     private static final String ALL = ResourcePattern.WILDCARD_RESOURCE;

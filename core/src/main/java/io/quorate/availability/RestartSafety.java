@@ -21,9 +21,10 @@ import java.util.TreeSet;
  *
  * <p>For a stop to be safe, every partition must keep a leader and at least {@code min.insync.replicas} in-sync replicas. A majority of the
  * voters must stay caught up. If a voter is to be stopped and the quorum has five or more voters, a majority plus one must stay caught up
- * (for example, four of five). All other nodes must be running. There must be no {@link io.quorate.cluster.Claim} by another tool on any
- * node. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is safe to stop, so is every subset.
- * If the broker configs show that the cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is not checked.
+ * (for example, four of five). All other nodes must be running. No other tool may hold a {@link io.quorate.cluster.Claim} (an expiring
+ * lock) on the cluster or on any node. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is
+ * safe to stop, so is every subset. If the broker configs show that the cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is
+ * not checked.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/** A reason why it is not safe to stop the requested nodes now. */
+/** A reason why it is not safe to stop a set of nodes now. The requested nodes are the nodes that you want to stop. */
 public sealed interface UnsafeReason extends Finding {
     /**
      * The human-readable parts of a reason.
@@ -25,7 +25,7 @@ public sealed interface UnsafeReason extends Finding {
     /** {@return the human-readable parts of this reason} */
     Explanation explain();
 
-    /** {@return {@code ERROR}, because every reason makes the verdict unsafe} */
+    /** {@return {@code ERROR}, because every reason makes the stop unsafe} */
     @Override
     default Level level() {
         return Level.ERROR;

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  *
  * @param nodeId the broker id
  * @param partitions how many of its replicas are out of sync
- * @param lasting the time for which polls have shown out-of-sync replicas on the broker; zero on the first poll
+ * @param lasting how long successive health checks have found out-of-sync replicas on the broker; zero on the first check
  * @param missingBytes how many bytes its replicas are behind, based on log dir sizes; zero if unknown
  * @param causes the likely causes; at least one
  */

@@ -170,7 +170,7 @@ public final class Records {
      * @param topic the topic name
      * @param key the key, or null
      * @param value the value, or null for a tombstone
-     * @return the result, with one delivery
+     * @return the result, with the outcome of the send
      */
     public SendResult send(String topic, @Nullable String key, @Nullable String value) {
         return send(List.of(new ProducerRecord<>(topic, key, value)), new StringSerializer(), new StringSerializer());
@@ -182,7 +182,7 @@ public final class Records {
      * also sends nothing if a record has no key and Quorate knows that the record's topic is compacted.
      *
      * @param records the records, with their topics, and optionally partitions, timestamps and headers
-     * @return the result, with a delivery for each record
+     * @return the result, with the outcome for each record
      */
     public SendResult send(List<ProducerRecord<byte[], byte[]>> records) {
         cluster.requireOpen();
@@ -198,7 +198,7 @@ public final class Records {
      * @param records the records, with their topics, and optionally partitions, timestamps and headers
      * @param keys the key serializer; you configure and close it
      * @param values the value serializer; you configure and close it
-     * @return the result, with a delivery for each record
+     * @return the result, with the outcome for each record
      */
     public <K, V> SendResult send(List<ProducerRecord<K, V>> records, Serializer<K> keys, Serializer<V> values) {
         List<ProducerRecord<byte[], byte[]>> serialized = new ArrayList<>();
@@ -230,9 +230,9 @@ public final class Records {
      *
      * <p>If the newest record of a key cannot be determined, the copy continues, but its result is not a success. This happens if
      * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It can also happen if there are too many
-     * keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. Once that memory is full, the copy can
-     * determine the newest record of an untracked key only if all records of the key are in the source partition that the default
-     * partitioner would choose.
+     * keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. Once that memory is full, further keys are not
+     * tracked. All records of an untracked key must be in the source partition that the default partitioner would choose. Otherwise, the
+     * copy cannot determine the newest record of that key.
      *
      * <p>Without {@code DESCRIBE_CONFIGS} on the target, the target is treated as not compacted. The copy can then be a success, and
      * {@link CopyResult#describe()} notes that the target may be compacted.

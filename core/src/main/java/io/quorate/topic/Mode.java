@@ -4,7 +4,7 @@ package io.quorate.topic;
 import java.util.Locale;
 
 /**
- * The changes that Quorate may make to match a declaration. Each mode includes the previous ones. No mode deletes a
+ * The changes that Quorate may make to bring a cluster to its declared state. Each mode includes the previous ones. No mode deletes a
  * topic.
  */
 public enum Mode {
@@ -12,9 +12,9 @@ public enum Mode {
     VALIDATE,
     /** Creates declared topics that do not exist. */
     CREATE_MISSING,
-    /** Also sets configs where the change is {@link Risk#SAFE}. */
+    /** Also sets configs if the change is {@link Risk#SAFE}, which means that clients keep working and no records are lost. */
     RECONCILE_SAFE,
-    /** Also makes risky changes, if there is a {@link TopicConsent} for the topic and the risk. */
+    /** Also makes risky changes, if you have accepted the risk for that topic with a {@link TopicConsent}. */
     RECONCILE,
     /**
      * Also changes replication factors by reassignment. Removing replicas requires consent to {@link Risk#DURABILITY}. This mode also

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The Kafka release that a topology is declared for.
+ * The Kafka release of a topology. A topology is the declared layout of a cluster.
  *
  * @param major the major version
  * @param minor the minor version

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The differences between a declared topology and the running cluster.
+ * The differences between a topology (the declared layout of a cluster) and the running cluster.
  *
  * @param differences everything that is not as declared
  * @param gaps the state that could not be read, which may hide further differences

@@ -7,7 +7,8 @@ import java.util.NoSuchElementException;
 import java.util.stream.Collectors;
 
 /**
- * The result of a cutover check: whether clients can switch to the target cluster. The report has one result for each rule.
+ * The result of a cutover check: whether clients can switch to the target cluster. The report has one result for each rule. A rule is a
+ * precondition for the switch, for example that all records are replicated.
  *
  * @param sourceClusterId the id of the source cluster
  * @param targetClusterId the id of the target cluster
@@ -21,7 +22,10 @@ public record CutoverReport(
         items = List.copyOf(items);
     }
 
-    /** {@return whether clients can cut over: every rule passed, or was accepted as unverifiable} */
+    /**
+     * {@return whether clients can cut over} Every rule must pass, unless the rule could not be verified and you accepted that with
+     * {@link CutoverCheck.Builder#acceptUnknown}.
+     */
     public boolean isGreen() {
         return items.stream().allMatch(CutoverItem::isGreen);
     }

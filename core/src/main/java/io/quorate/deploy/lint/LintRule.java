@@ -2,7 +2,7 @@
 package io.quorate.deploy.lint;
 
 /**
- * The rules that {@link ManifestLint} checks.
+ * The rules that {@link ManifestLint} checks in deployment files, such as Compose files and Kubernetes manifests.
  *
  * <p>Later releases may add constants.
  */

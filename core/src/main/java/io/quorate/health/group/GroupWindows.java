@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps a sliding window of recent polls for each group. A window contains ten polls, so the status of a group can stay
- * {@link GroupStatus#UNKNOWN} for up to ten polls. A group without lag gets its status sooner.
+ * Keeps a sliding window of recent polls for each consumer group. A poll is one reading of the groups by the health monitor. A window
+ * contains ten polls, so the status of a group can stay {@link GroupStatus#UNKNOWN} for up to ten polls. A group without lag gets its
+ * status sooner.
  *
  * <p>Deleted groups are evicted. A window takes at most about 500 bytes for each group and partition.
  *

@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Compares a cluster with its policy and applies the changes that you allow: topics first, then ACLs and quotas.
+ * Compares a cluster with its policy and applies the changes that you allow: topics first, then ACLs and quotas. A policy declares the
+ * desired state of the cluster. A plan lists the changes as steps.
  *
  * <pre>{@code
  * PolicyReconciler reconciler = quorate.policy();
@@ -45,7 +46,7 @@ public final class PolicyReconciler {
      * Returns a reconciler.
      *
      * @param topics the reconciler for topics
-     * @param access the reconciler for ACLs and quotas. It also determines which principal is treated as the caller
+     * @param access the reconciler for ACLs and quotas. It also determines which principal must never be locked out
      * @return a reconciler that combines both
      */
     public static PolicyReconciler of(TopicReconciler topics, AccessReconciler access) {
@@ -106,8 +107,8 @@ public final class PolicyReconciler {
     /**
      * Validates and explains the plan that {@link #plan(PolicyReport, Mode, PolicyConsents)} creates. Use this method to check a pull
      * request that changes the policy. Brokers validate the steps for topics and quotas if the principal is authorized to make those
-     * changes. Otherwise, the steps are checked locally against Apache Kafka's rules, and the report marks them as checked locally. Changes
-     * nothing in the cluster.
+     * changes. Otherwise, the steps are checked locally against Apache Kafka's rules, and the returned report marks them as checked
+     * locally. Changes nothing in the cluster.
      *
      * @param report the report from {@link #observe}
      * @param mode the allowed changes

@@ -64,7 +64,7 @@ public final class TopicDeletion {
      * was reviewed. {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
      *
      * @param json the result of {@link TopicDeletionPlan#toJson()}
-     * @return the plan, with the same fingerprint
+     * @return the plan, with the same fingerprint (the digest of the planned changes)
      * @throws IllegalArgumentException if the text is not the JSON of an executable plan of this kind
      * @throws io.quorate.result.PlanChangedException if the planned changes were edited in the JSON
      */
@@ -75,15 +75,15 @@ public final class TopicDeletion {
     }
 
     /**
-     * Deletes the topic by its id. Nothing is deleted if the plan has problems, the consent is missing, or the cluster id or topic id
-     * differs from the one in the plan.
+     * Deletes the topic by its id. Nothing is deleted if the plan has problems, you have not accepted the data loss, or the cluster id or
+     * topic id differs from the one in the plan.
      *
      * <p>The deletion is also refused if a group that reads the topic has become active or has fallen further behind since planning.
      * If records were written after planning, they normally block the deletion too. However, if the topic's newest record was less than a
      * minute old at planning time, the plan has already warned that a producer may be running. New records then do not block the deletion.
      *
      * @param plan the plan
-     * @param consents the consents, which must include {@code DATA_LOSS} for the topic even if the topic is empty
+     * @param consents the risks that you accept, which must include {@code DATA_LOSS} for the topic even if the topic is empty
      * @return a success if the controller has deleted the topic; brokers may still list the topic for a short time
      */
     public OperationResult apply(TopicDeletionPlan plan, TopicConsent... consents) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares topics with their declarations, and creates or repairs them. You choose which kinds of change are allowed.
+ * Compares topics with their declared settings, and creates or repairs them. You choose which kinds of change are allowed.
  *
  * <pre>{@code
  * TopicReconciler topics = quorate.topics();
@@ -47,7 +47,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It refuses a step if its topic has changed since planning. Brokers accept or reject each topic separately.
  *   <li>It waits until each changed partition has a leader and at least {@code min.insync.replicas} in-sync replicas.
  *   <li>In mode {@link Mode#REASSIGN}, it reassigns replicas.
- *   <li>It reads the topics again, and reports the remaining differences, which are called drifts.
+ *   <li>It reads the topics again, and reports the remaining differences, which are called drifts. A drift that requires action is a
+ *       violation.
  * </ol>
  *
  * <p>At start-up, an application can check its topics by calling {@link #require}, {@link #ensure} or {@link #start}. Such a call is a
@@ -62,7 +63,7 @@ import org.slf4j.LoggerFactory;
  * <p>Besides individual topics, {@link TopicPolicies} can declare name patterns and rules. A pattern configures every matching topic. A
  * rule is a requirement for all topics. If two patterns declare contradictory values for a setting, that setting is not changed, and the
  * plan names both patterns. Rules and patterns apply to the topics that the principal may describe. If the reconciler detects that ACLs
- * hide other topics, the report says so in a "Not checked" line. Hidden topics do not cause a check to fail.
+ * hide other topics, its {@link TopicReport} says so in a "Not checked" line. Hidden topics do not cause a check to fail.
  *
  * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
  * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
@@ -83,10 +84,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If a topic inherits a config, the reconciler reads the default from each broker, including synonyms such as
  * {@code log.retention.hours}. A stopped broker is assumed to have the defaults of the other brokers. However, if all replicas of a
- * partition are on stopped brokers, the reconciler assumes the worst case, which is the default under which the planned change would carry
- * the most risk. In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the value from the broker
- * that answers the request for the topic's configs. When a step removes an override, the topic falls back to the broker default. The
- * reconciler also assumes the worst case for that default, unless it can read the configs of all brokers that host the topic.
+ * partition are on stopped brokers, the reconciler assumes the worst case: the unknown default has the value that makes the planned change
+ * riskiest. In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the value from the broker that
+ * answers the request for the topic's configs. When a step removes an override, the topic falls back to the broker default. The reconciler
+ * also assumes the worst case for that default, unless it can read the configs of all brokers that host the topic.
  */
 public final class TopicReconciler {
     private final Admin admin;
@@ -242,8 +243,9 @@ public final class TopicReconciler {
      *
      * <p>The risk of a step can depend on other configs and on broker defaults. If one of those configs or defaults has changed, the step
      * is also refused. Adding partitions to a compacted topic requires consent to {@code DATA_LOSS}. If a topic has become compacted since
-     * planning and you did not give that consent, the step that adds partitions is refused. The check for compaction relies on the list
-     * instance that {@link TopicChanges#steps()} returns. If you build a plan from individual steps, that check is skipped.
+     * planning and you did not give that consent, the step that adds partitions is refused. If you build your own plan from a copy or a
+     * part of {@link TopicChanges#steps()}, this method skips the check for compaction, because only the original list stores that
+     * precondition.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan has no {@linkplain TopicChanges#leftOut() unfixed violations}
@@ -453,8 +455,8 @@ public final class TopicReconciler {
 
         /**
          * Sets the replication throttle of each broker for reassignments. By default, there is no throttle. If the process is killed, the
-         * throttle stays on the brokers. You can then remove the throttle with {@code ThrottleJanitor}. If {@code TopicReplicas} recorded
-         * the reassignment in a journal, you can resume the reassignment instead.
+         * throttle stays on the brokers. You can then remove the throttle with {@code ThrottleJanitor}. If {@code TopicReplicas} saved the
+         * reassignment's progress in a journal, you can resume the reassignment instead.
          *
          * @param rate the rate in bytes per second; must exceed the produce rate of the reassigned topics times their new replication
          *     factor

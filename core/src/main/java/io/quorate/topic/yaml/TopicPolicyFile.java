@@ -62,7 +62,7 @@ import java.util.List;
  * ({@code strimzi.io/managed: "false"}, {@code strimzi.io/pause-reconciliation: "true"}).
  *
  * <p>In both Strimzi resources and scripts, a topic that is declared without a replication factor gets the cluster's default. If a resource
- * or script gives no partition count, a reconciler never creates the topic. If that topic already exists, it is still checked against its
+ * or script gives no partition count, Quorate never creates the topic. If that topic already exists, it is still checked against its
  * declaration.
  *
  * <p>A shell script or Windows batch file is read as text, up to 2 MiB, including commands wrapped in {@code docker exec}, {@code sh -c} or
@@ -79,7 +79,7 @@ import java.util.List;
  *   <li>a topic command with {@code --replica-assignment} or {@code --alter}
  *   <li>a {@code kafka-configs --alter} command for a topic
  *   <li>a {@code --delete} of a topic that the script has already created
- *   <li>any command from the previous three items that is run through a variable or a function
+ *   <li>a variable or a function that runs a command from the previous three items
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *

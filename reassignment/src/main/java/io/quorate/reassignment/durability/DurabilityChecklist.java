@@ -21,8 +21,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The results of checking a cluster against a durability policy, with one {@link Line} for each check. The checks use the observed state,
- * not the intended result of a plan.
+ * The results of checking a cluster against a durability policy, with one {@link Line} for each check. The policy sets the required
+ * replication factor, {@code min.insync.replicas} and number of controllers. The checks use the observed state, not the intended result of
+ * a plan that applies the policy.
  *
  * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. Raising the
  * cluster-wide default of {@code min.insync.replicas} would therefore block writes to new topics if the brokers create them with too few

@@ -14,8 +14,8 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.LoggerFactory;
 
 /**
- * Internal class that writes a plan to a journal. The plan is written in parts, because it may have a million partitions. The class is
- * public only because another Quorate package uses it.
+ * Internal class that writes a reassignment plan to a journal. The journal stores the state of a run, which is one execution of a plan. The
+ * plan is written in parts, because it may have a million partitions. The class is public only because another Quorate package uses it.
  */
 public final class PlanRecords {
     /** So many records are written with one wait for the disk or the brokers. */
@@ -97,7 +97,7 @@ public final class PlanRecords {
     }
 
     /**
-     * Records a change to the run's throttle or time window.
+     * Records a change to the run's throttle or time window (the hours of each day in which replicas may move).
      *
      * @param session the run's journal
      * @param rates the new throttle and time window, as the text that {@link JournalState#changedRates()} will return

@@ -8,7 +8,7 @@ import java.util.List;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
-/** A reason why there is no valid plan. */
+/** A reason why the planner found no valid plan for a request to reassign replicas. */
 public sealed interface PlanProblem extends Finding {
     /** {@return the problem and its remedy, in one or two sentences} */
     String describe();

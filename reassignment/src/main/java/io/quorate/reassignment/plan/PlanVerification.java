@@ -7,13 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of checking a plan. The code that checks the plan is independent of the planner.
+ * The result of checking a reassignment plan. The code that checks the plan is independent of the planner.
  *
- * @param findings the errors in the plan, each with the values involved; empty if its figures are correct and it violates no rule
+ * @param findings the errors in the plan, each with the values involved; empty if its figures are correct and it violates no constraint
  * @param drift the changes in the cluster since the plan was made; empty if there are none
- * @param recomputed the number of replicas and bytes that the plan moves, as counted by the check, with a lower bound for each. A plan
- *     justifies its lower bounds with a set of brokers ({@link MovementBound#cut()}), and the check uses the same set to recompute the
- *     bounds
+ * @param recomputed the number of replicas and bytes that the plan moves, as counted by the check, with a lower bound for each. No equally
+ *     balanced plan can move less than the bound. If the plan derives a bound from the surplus or deficit of certain brokers
+ *     ({@link MovementBound#cut()}), the check uses the same brokers to recompute that bound
  */
 public record PlanVerification(List<String> findings, List<String> drift, MovementBound recomputed) {
     /** Copies the lists. */

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plan of the replica moves that achieve the goal of a {@link ReassignmentRequest}. The plan includes the reason for each move, and a
- * {@linkplain #bound() lower bound}. Any plan with the same rules and balance must move at least that many replicas and bytes. If the goal
- * cannot be reached, the plan lists the problems instead.
+ * {@linkplain #bound() lower bound} on the replicas and bytes to move. If another plan obeys the same constraints and balances the brokers
+ * as evenly, that plan cannot move less than the bound. If the goal cannot be reached, the plan lists the problems instead.
  *
  * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
  */
@@ -135,8 +135,8 @@ public final class ReassignmentPlan implements Plan {
 
     /**
      * Returns the partitions whose preferred leader will be elected when the plan is executed, whether or not their replicas change. The
-     * current leaders are read again at that time. The elections are therefore not part of the plan's {@link #fingerprint()}, and a leader
-     * change does not invalidate a stored plan.
+     * current leaders are read again at that time. The elections are therefore not part of the plan's {@link #fingerprint()} (a digest of
+     * the planned changes), and a leader change does not invalidate a stored plan.
      *
      * @return each partition with the node id of its new leader, ordered by topic and partition; empty if the plan was made from a
      *     {@link ReplicaMap}, which has no current leaders
@@ -149,7 +149,7 @@ public final class ReassignmentPlan implements Plan {
         return Collections.unmodifiableMap(leaders);
     }
 
-    /** {@return how much the plan copies, the lower bound for plans with the same rules and balance, and the proof of that bound} */
+    /** {@return how much the plan copies, the lower bound on that amount, and the proof of that bound} */
     public MovementBound bound() {
         return explanation.bound();
     }
@@ -175,8 +175,8 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Verifies the plan with code that is independent of the planner. The method checks that the plan follows every rule of the request,
-     * and that its figures are correct. It also checks whether the cluster has changed since the plan was made.
+     * Verifies the plan with code that is independent of the planner. The method checks that the plan follows every constraint of the
+     * request, and that its figures are correct. It also checks whether the cluster has changed since the plan was made.
      *
      * @param state the cluster as it is now. To check only the plan itself, pass {@link #before()}
      * @return the errors in the plan and the changes in the cluster

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of the planner: a goal, the topics that may move, and the limits that the plan must respect.
+ * The input of the reassignment planner: a goal (such as a rebalance), the topics that may move, and the limits of the plan.
  *
  * <p>Immutable, and as thread-safe as the predicates it was given.
  */
@@ -74,7 +74,7 @@ public final class ReassignmentRequest {
      * @param replicasPerBroker the maximum number of replicas that a broker may hold; empty for no limit
      * @param byteTolerance the fraction by which the bytes stored on a broker may differ from the mean, for example 0.05 for 5%. It applies
      *     when the plan balances by {@link BalanceWeight#BYTES}
-     * @param searchSteps how many steps the exact search for the optimal plan may take; empty for the default of
+     * @param searchSteps how many steps the search for a provably optimal plan may take; empty for the default of
      *     {@link Builder#searchSteps}
      */
     public record Limits(
@@ -108,7 +108,7 @@ public final class ReassignmentRequest {
         return goal;
     }
 
-    /** {@return the movement policy} */
+    /** {@return the policy that determines which replicas the plan may move} */
     public MovementPolicy movement() {
         return movement;
     }
@@ -262,8 +262,8 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the quantity to balance. The default is bytes if {@link ReassignmentGoal#relieves()} is true for the goal, and
-         * {@link BalanceWeight#COUNT} otherwise.
+         * Sets the quantity to balance. If the goal only moves data off brokers or disks that store too much
+         * ({@link ReassignmentGoal#relieves()}), the default is bytes. Otherwise, the default is {@link BalanceWeight#COUNT}.
          *
          * @param balance the weight
          * @return this builder
@@ -418,12 +418,12 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Limits the steps that {@link PlacementStrategy#TOTALS_ONLY} may take in its exact search for the optimal plan. At the limit, the
+         * Limits the steps that {@link PlacementStrategy#TOTALS_ONLY} may take in its search for a provably optimal plan. At the limit, the
          * planner returns the best plan so far, with a warning. If not set, the search is unlimited in clusters with fewer than 200,000
          * replicas, and limited in larger clusters. The limit is a number of steps, not a time, so that the same input gives the same plan
          * everywhere.
          *
-         * @param steps the maximum number of steps; 0 disables the exact search
+         * @param steps the maximum number of steps; 0 disables this search
          * @return this builder
          * @throws IllegalArgumentException if the value is negative
          */

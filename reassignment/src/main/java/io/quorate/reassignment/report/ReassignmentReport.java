@@ -6,8 +6,8 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A report for the reviewers of a plan, as text or HTML. It shows the moves, their reasons, and the load of each broker before and after.
- * The report of a run adds the copied bytes and the copy rate over time, and the remaining work.
+ * A report for the reviewers of a reassignment plan, as text or HTML. It shows the moves, their reasons, and the load of each broker before
+ * and after. The report of a run (an execution of the plan) adds the copied bytes and the copy rate over time, and the remaining work.
  *
  * <p>Immutable. A report depends on neither the current time nor the live cluster, so the same plan always gives the same report.
  */
@@ -42,7 +42,7 @@ public final class ReassignmentReport {
     }
 
     /**
-     * Returns the report as text for a terminal: the verdict first, then brokers, reasons and warnings.
+     * Returns the report as text for a terminal: a summary first, then brokers, reasons and warnings.
      *
      * @return lines of up to about 100 characters; with more than 40 brokers, only the brokers that change most are listed
      */

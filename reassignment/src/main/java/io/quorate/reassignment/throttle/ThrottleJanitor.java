@@ -99,8 +99,8 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Looks for throttles that no ongoing reassignment needs. Changes nothing. Offline brokers are not queried. The report lists those
-     * brokers in {@link ThrottleReport#gaps()}, along with topics that the principal may not describe.
+     * Looks for throttles that no ongoing reassignment needs. Changes nothing. Offline brokers are not queried. The returned report lists
+     * those brokers in {@link ThrottleReport#gaps()}, along with topics that the principal may not describe.
      *
      * @return the report. If a tool has a {@linkplain Claim claim} on the cluster or on any node, the report lists no throttles. A claim
      *     marks an operation in progress, and that operation may still need its throttle. If the ongoing reassignments or the claims could
@@ -244,9 +244,9 @@ public final class ThrottleJanitor {
     }
 
     /**
-     * Restores the original throttle configs from the journal of earlier reassignment runs. A run leaves its throttle behind if its
-     * process ends early, or if a broker is down during the cleanup. After this call, any ongoing moves of these runs are unthrottled. To
-     * continue a run, resume it instead of calling this method.
+     * Restores the original throttle configs from the journal, which stores the state of earlier reassignment runs. A run leaves its
+     * throttle behind if its process ends early, or if a broker is down during the cleanup. After this call, any ongoing moves of these
+     * runs are unthrottled. To continue a run, resume it instead of calling this method.
      *
      * @param journal the journal with the original values
      * @return the status by plan id; empty if no cleanup is pending

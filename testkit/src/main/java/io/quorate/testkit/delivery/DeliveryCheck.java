@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends numbered items through your application while injecting faults. An {@link Item} is a unit of test input, such as an order. The
- * faults crash the application, make its sends fail, and make brokers fail. The check reports which items were lost, duplicated or
- * reordered. This class is not thread-safe. Specify how to submit an item and how to read the output:
+ * faults crash the application, make its sends fail, and make brokers fail. The check returns a report of the items that were lost,
+ * duplicated or reordered. This class is not thread-safe. Specify how to submit an item and how to read the output:
  *
  * <pre>{@code
  * DeliveryCheck.on(cluster)
@@ -148,8 +148,8 @@ public final class DeliveryCheck {
      * flight. In all other cases, an item is submitted only after the previous item with the same key has completed.
      *
      * <p>If the input sends from a thread pool, the pool itself can reorder items that are in flight together. Before the first fault, the
-     * check tolerates small delays: it reports an item from the pool as reordered only if its record was created more than 250 ms after the
-     * record of a later item with the same key. From the first fault on, the check ignores the order of the pool's overlapping sends,
+     * check tolerates small delays. If the pool creates two records of the same key in the wrong order, they count as reordered only if
+     * they were created more than 250 ms apart. From the first fault on, the check ignores the order of the pool's overlapping sends,
      * because any thread pool can reorder its sends during a fault.
      *
      * @param input the call, which is made from one thread per key
@@ -279,11 +279,11 @@ public final class DeliveryCheck {
      * restarts it. The process is terminated at the end, even if the check fails. The application must store its output outside its own
      * process.
      *
-     * <p>If the application exits by itself after the first fault, the check restarts it. After each exit, the check removes the
-     * application's consumers from their groups, so that they do not hold their partitions until their sessions expire. The check assumes
-     * that every group that has appeared since the application first started belongs to the application. Therefore, start any other
-     * consumers before you run the check. The input may accept items before the application has finished starting; these items must also
-     * reach the output.
+     * <p>If the application exits by itself after the first fault, the check restarts it. If the test {@linkplain TestCluster#isOwn() owns
+     * the cluster} (the test started the cluster and does not share it), the check removes the application's consumers from their groups
+     * after each exit. Otherwise, those consumers can hold their partitions until their sessions expire. The check assumes that every group
+     * that has appeared since the application first started belongs to the application. Therefore, start any other consumers before you run
+     * the check. The input may accept items before the application has finished starting; these items must also reach the output.
      *
      * @param process the application, not yet started
      * @return this
@@ -315,11 +315,11 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Adds an outage of a dependency, such as the application's database. The check stops the dependency and keeps submitting items. It
-     * then waits to see whether the application stops retrying an item that it cannot process. The time limit of this wait is 20 seconds or
-     * {@link #faultDuration}, whichever is longer. Whether or not the application is still retrying, the outage then continues for at least
-     * {@link #faultDuration}. If the application does not resume its work afterwards, the check restarts the application. The dependency is
-     * started again even if the check fails.
+     * Adds an outage of a dependency, such as the application's database. The check stops the dependency and keeps submitting items. The
+     * application may retry the items that fail, so the check waits for the application to give up on an item. The time limit of this wait
+     * is 20 seconds or {@link #faultDuration}, whichever is longer. Whether or not the application is still retrying, the outage then
+     * continues for at least {@link #faultDuration}. If the application does not resume its work afterwards, the check restarts the
+     * application. The dependency is started again even if the check fails.
      *
      * @param name the name of the dependency in the report
      * @param stopHook makes the dependency unavailable

@@ -87,11 +87,7 @@ public final class Recovery {
         return cluster.isOwn() ? "\nThe logs of its nodes are in " + cluster.directory() : "";
     }
 
-    /**
-     * Returns the recovery conditions that are currently unmet.
-     *
-     * @return one line for each condition; empty if the cluster has recovered
-     */
+    /** {@return one line for each recovery condition that is currently unmet; empty if the cluster has recovered} */
     public List<String> missing() {
         return missingBesides(Set.of());
     }

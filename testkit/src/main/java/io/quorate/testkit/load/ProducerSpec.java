@@ -9,7 +9,8 @@ import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
 /**
- * One producer of a {@link Workload}: its name, its configs and, if it is transactional, when it commits and aborts.
+ * One producer of a {@link Workload}: its name, its configs and, if it is transactional, when it commits and aborts. A workload sends and
+ * consumes test records, and returns a report of lost, duplicated and reordered records.
  *
  * <p>Immutable: configuration methods return a modified copy.
  */

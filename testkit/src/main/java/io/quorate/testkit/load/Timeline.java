@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The timeline of a {@link Workload}. For each partition, it shows when records were acknowledged and consumed, and when that traffic
- * stopped. The timeline also shows where the test began a new phase by calling {@link Workload#mark(String)}.
+ * The timeline of a {@link Workload}, a set of test producers and consumers. For each partition, the timeline shows when records were
+ * acknowledged and consumed, and when that traffic stopped. The timeline also shows where the test began a new phase by calling
+ * {@link Workload#mark(String)}.
  *
  * <p>Immutable.
  */

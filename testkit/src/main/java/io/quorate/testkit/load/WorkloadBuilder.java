@@ -18,7 +18,7 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a {@link Workload} and starts it.
+ * Describes a {@link Workload} and starts it. A workload sends and consumes test records, and reports any that were lost.
  *
  * <p>Not thread-safe.
  */

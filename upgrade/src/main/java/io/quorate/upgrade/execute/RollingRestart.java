@@ -8,7 +8,7 @@ import io.quorate.upgrade.plan.UpgradeSurvey;
 
 /**
  * Restarts every node of a cluster, for example to apply a new configuration, JVM or machine image. The Kafka version does not change. The
- * restart uses the same safety checks, journal and crash recovery as an upgrade.
+ * restart uses the same safety checks and crash recovery as an upgrade, and stores its progress in the same journal.
  */
 public final class RollingRestart {
     private final RollingUpgradeCoordinator coordinator;
@@ -20,7 +20,7 @@ public final class RollingRestart {
     /**
      * Returns a rolling restart.
      *
-     * @param coordinator the coordinator that runs the restart
+     * @param coordinator the object that runs the restart
      * @return the restart
      */
     public static RollingRestart using(RollingUpgradeCoordinator coordinator) {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of a cluster's latest run, as recorded in the {@linkplain io.quorate.upgrade.journal.UpgradeJournal journal}. A run is an
- * upgrade, a restart or a migration. Immutable.
+ * The status of a cluster's latest run, as recorded in the {@linkplain io.quorate.upgrade.journal.UpgradeJournal journal}. The journal
+ * stores progress for crash recovery. A run is an upgrade, a restart or a migration. Immutable.
  */
 public final class UpgradeStatus {
     private final String runId;

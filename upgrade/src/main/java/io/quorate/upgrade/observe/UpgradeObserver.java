@@ -167,7 +167,7 @@ public final class UpgradeObserver {
 
     /**
      * Observes the cluster as {@link #observe()} does, and also reads the data needed to validate the request's config changes. This method
-     * asks the {@link BrokerLifecycle} whether those changes can be applied.
+     * asks the {@link BrokerLifecycle} (your adapter that stops, updates and starts nodes) whether those changes can be applied.
      *
      * @param request the request that is going to be planned
      * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
@@ -377,10 +377,10 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets the {@link BrokerLifecycle} that queries the hosts. Without a lifecycle, the observer cannot determine the nodes' patch
-         * releases and Java versions, or whether clients use deprecated API versions.
+         * Sets the {@link BrokerLifecycle} adapter through which the observer queries the hosts. If none is set, the observer cannot
+         * determine the nodes' patch releases and Java versions, or whether clients use deprecated API versions.
          *
-         * @param value the lifecycle of the nodes; only its read-only methods are called
+         * @param value the adapter that stops, updates and starts the nodes; only its read-only methods are called
          * @return this builder
          */
         public Builder lifecycle(BrokerLifecycle value) {

@@ -12,13 +12,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The result of one preflight check.
+ * The result of one preflight check. These checks decide whether a plan, such as an upgrade plan, may be executed.
  *
  * @param check the check that produced this finding
  * @param severity the severity of the finding
  * @param saw one sentence for each observation that the check made, including the observed values
  * @param remedy how to fix the problem. For a check that passed, this text is either advice or empty
- * @param override the caller's reason for overriding the check, if any; recorded with the run
+ * @param override the caller's reason for overriding the check, if any; recorded when the plan is executed
  */
 public record PreflightFinding(
         PreflightCheck check, Severity severity, List<String> saw, String remedy, Optional<String> override)
@@ -50,11 +50,7 @@ public record PreflightFinding(
         saw = List.copyOf(saw);
     }
 
-    /**
-     * Returns whether this finding blocks the plan.
-     *
-     * @return {@code true} if the check failed and was not overridden, or if its failure cannot be overridden
-     */
+    /** {@return whether this finding blocks the plan} A failed check blocks the plan if it was not overridden, or cannot be overridden. */
     public boolean blocks() {
         return severity == Severity.IMPOSSIBLE || (severity == Severity.FAILED && override.isEmpty());
     }

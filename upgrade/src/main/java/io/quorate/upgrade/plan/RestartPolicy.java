@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /**
  * The safety conditions that must hold before nodes are stopped.
  *
- * @param level the requirement for partitions
+ * @param level how healthy the partitions must be before nodes are stopped
  * @param isrMargin how many in-sync replicas each partition must keep in addition to {@code min.insync.replicas}; must be 0 or more. With a
  *     margin of 1, producers can continue even if a broker fails while another is restarting
  * @param quorumRule the requirement for the controller quorum

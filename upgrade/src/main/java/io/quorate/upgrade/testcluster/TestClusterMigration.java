@@ -165,7 +165,7 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Returns the migration, with the lifecycle, journal and settings of the given {@link Upgrades}.
+     * Returns the migration. The given {@link Upgrades} determines its settings, how it restarts nodes and where it stores its progress.
      *
      * @param upgrades the {@code Upgrades} instance for this cluster
      * @return the migration
@@ -175,9 +175,9 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Returns the migration of the test cluster. The given coordinator will run the migration.
+     * Returns the migration of the test cluster.
      *
-     * @param coordinator the coordinator that runs the migration
+     * @param coordinator the object that runs the migration
      * @return the migration
      */
     public ZooKeeperMigration using(RollingUpgradeCoordinator coordinator) {

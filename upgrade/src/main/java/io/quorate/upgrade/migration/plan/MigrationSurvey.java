@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The observations that a migration is planned from.
+ * The observations from which Quorate plans a migration from ZooKeeper to KRaft.
  *
  * @param cluster the cluster state that the brokers report
  * @param signs the migration state that each node reports
  * @param settings the static settings of the brokers, by node id
  * @param obstacle the problem, if any, that prevents Quorate from starting, finalizing or rolling back the migration. For example, the
- *     {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} may lack support for migrations. ZooKeeper or the controller quorum may also
- *     belong to another cluster
+ *     {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} that stops and starts the nodes might not support migrations, or ZooKeeper or
+ *     the controller quorum might belong to another cluster
  * @param note the data of the {@code /migration} znode, if it exists
  */
 public record MigrationSurvey(
