@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * One difference between the declared policy and a cluster's ACLs, quotas or SCRAM users. A resource, quota entity or user is
- * <em>owned</em> if its name matches {@link AccessPolicy#owned()}.
+ * <em>owned</em> if its name matches {@link AccessPolicy#owned()}, which specifies the names that the policy manages.
  *
  * @param kind the kind of difference
  * @param subject the affected principal, quota entity or user
@@ -50,7 +50,7 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         UNDECLARED_LIMIT(Risk.UNKNOWN_OWNER),
         /** A declared user lacks a required SCRAM credential. */
         MISSING_USER(Risk.IMPOSSIBLE),
-        /** An undeclared SCRAM user has an owned name. This is not a violation. */
+        /** A SCRAM user is not declared, although its name matches {@link AccessPolicy#owned()}. This is not a violation. */
         UNDECLARED_USER(Risk.NONE),
         /** The state could not be read: the request was denied, the cluster was unreachable, or the feature is disabled. */
         NOT_READABLE(Risk.IMPOSSIBLE),
@@ -63,10 +63,7 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         UNDECLARED_HIGHER_LIMIT(Risk.UNKNOWN_OWNER),
         /** Brokers would reject a declared quota. */
         INVALID_LIMIT(Risk.IMPOSSIBLE),
-        /**
-         * The host of an ACL is a CIDR range, and the cluster is not known to support CIDR hosts. A plan never includes the step for this
-         * ACL.
-         */
+        /** The host of an ACL is a CIDR range, and the cluster is not known to support CIDR hosts. A plan never creates this ACL. */
         UNSUPPORTED_HOST(Risk.IMPOSSIBLE);
 
         private final Risk risk;

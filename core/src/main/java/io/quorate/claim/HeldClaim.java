@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A {@linkplain Claims claim}, or expiring lock, that this process holds. A daemon thread renews the claim until you close it. A lost claim
  * is never regained: close it, and take a new one.
  *
- * <p>Checking the claim and then writing to the cluster is not atomic. If the process is paused after the check and loses the claim, the
- * process still sends the one write request that follows the check. Thread-safe.
+ * <p>Checking the claim and then writing to the cluster is not atomic. If the process pauses between the check and the write, it can lose
+ * the claim. When the process resumes, it still sends that one write request. Thread-safe.
  */
 public final class HeldClaim implements AutoCloseable {
     private static final HeldClaim NONE = new HeldClaim(null, "", List.of(), false);
@@ -39,14 +39,17 @@ public final class HeldClaim implements AutoCloseable {
     }
 
     /**
-     * {@return this claim's fencing token} Each new claim gets a higher token than the earlier claims in the same claims topic. Your own
-     * data store can compare tokens to reject writes from a former holder.
+     * {@return this claim's fencing token} Each new claim gets a higher token than the earlier claims in the same claims topic (the Kafka
+     * topic that stores the claims). Your own data store can compare tokens to reject writes from a former holder.
      */
     public long token() {
         return lease == null ? -1 : lease.token();
     }
 
-    /** {@return whether this claim and all its {@linkplain Claims#under parent claims} are still held; sends no request} */
+    /**
+     * {@return whether this claim and all its {@linkplain Claims#under parent claims} are still held} A parent claim is a claim that this
+     * claim depends on. This method sends no request.
+     */
     public boolean isHeld() {
         return loss().isEmpty();
     }

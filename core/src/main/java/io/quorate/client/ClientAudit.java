@@ -218,7 +218,7 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets the goal that the configuration must meet. The default is {@link ClientGoal#UNSTATED}.
+         * Sets the goal that the configuration must meet, such as no data loss. The default is {@link ClientGoal#UNSTATED}.
          *
          * @param newGoal the goal
          * @return this builder
@@ -232,7 +232,7 @@ public final class ClientAudit {
          * Sets the cluster state, so that topics, racks, features and broker configs are checked too. If not set, only the client is
          * audited. The audit reports a finding if a part of the state could not be read.
          *
-         * @param state the cluster as it was observed, with all sections
+         * @param state the complete state of the cluster, as a {@code ClusterObserver} reads it by default
          * @return this builder
          */
         public Builder cluster(ClusterState state) {

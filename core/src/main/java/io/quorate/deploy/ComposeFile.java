@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
  * storage if the storage is new, and then execs the broker. The image's entry point is bypassed, because it formats storage only for static
  * quorums and discards the image's whole configuration if any {@code KAFKA_*} variable is set.
  *
- * <p>All nodes run on one machine, so the cluster is suitable for testing configurations, but not availability. Each listener in a topology
- * belongs to a named network. If that network is not {@link Listener#INTERNAL}, the listener's port is published on the machine's loopback
- * address.
+ * <p>All nodes run on one machine, so the cluster is suitable for testing configurations, but not availability. The topology (the
+ * description of the cluster) names the network from which each listener's clients connect. If that network is not
+ * {@link Listener#INTERNAL}, the listener's port is published on the machine's loopback address.
  */
 public final class ComposeFile {
     private static final String CONFIG = "/etc/quorate/server.properties";
@@ -38,8 +38,8 @@ public final class ComposeFile {
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
      * @return the files
-     * @throws IllegalArgumentException if the topology uses ZooKeeper, or if a running node's settings or address show that the node was
-     *     not started from a generated Compose file
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, or if it includes a node that already runs and was not started from
+     *     a generated Compose file. This method recognizes such a node by its settings or its address
      */
     public static List<RenderedFile> of(ClusterTopology topology) {
         return of(topology, Images.OFFICIAL);

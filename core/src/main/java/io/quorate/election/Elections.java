@@ -63,8 +63,8 @@ public final class Elections {
     }
 
     /**
-     * {@return a copy that assumes that no topic is hidden from the principal} The assumption applies only when Quorate cannot verify that
-     * the principal may describe every topic.
+     * {@return a copy that assumes that no topic is hidden from the principal} A topic is hidden if the principal may not describe it. The
+     * assumption applies only when Quorate cannot verify that the principal may describe every topic.
      */
     public Elections assumeAllTopicsVisible() {
         return new Elections(new ElectionReader(reader.calls(), reader.time(), true));
@@ -160,14 +160,14 @@ public final class Elections {
      * to {@linkplain ElectionPlan.Choice#startFirst() start certain brokers first}. If one of those brokers has become the leader since
      * planning, the election also counts as successful.
      *
-     * <p>Kafka elects the first online replica, so this method moves the chosen replica to the front of the replica list if needed. Kafka
-     * rejects a replica list that contains an unregistered broker. If this method must reorder such a list, it removes that broker, and you
-     * should add a replacement replica afterwards.
+     * <p>Kafka elects the first online replica, so this method moves the chosen replica to the front of the replica list if needed. If the
+     * reordered list contains an unregistered broker, Kafka rejects the list. This method then removes the unregistered broker from the
+     * list. You should add a replacement replica afterwards.
      *
      * <p>This method restores the order of the replicas after the election, even after a failure or an interrupt. If the order cannot be
      * restored, the result reports a failure, which states the original order. If the election request times out twice and no leader
      * appears, the original order is not restored, because the controller may still receive the request. If the thread is interrupted and
-     * the order cannot be restored, the thrown exception has a suppressed exception that reports the failure to restore the order.
+     * the order cannot be restored, this method attaches that failure to the thrown exception as a suppressed exception.
      *
      * <p>A new leader might not report its end offset while the ISR is smaller than {@code min.insync.replicas}. In that case,
      * {@link ElectionResult#commitsBeyondEnd()} is incomplete. Listing committed offsets needs {@code DESCRIBE} on the groups.

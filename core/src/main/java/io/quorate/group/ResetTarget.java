@@ -20,9 +20,9 @@ public sealed interface ResetTarget {
     /**
      * Commits the group's current offsets again. The new commit keeps the offsets from expiring in two kinds of group: groups that use
      * {@code group.protocol=consumer}, and groups that commit offsets but have never had members. The offsets of a classic group that had
-     * members still expire {@code offsets.retention.minutes} after the last member left. For such a group, the {@link ResetPlan} includes a
-     * note about the expiry. Unless the request uses {@link ResetRequest.OutOfRange#CLAMP}, an offset that is out of range is committed
-     * unchanged, and the plan includes a note about it.
+     * members still expire {@code offsets.retention.minutes} after the last member left. For such a group, the {@link ResetPlan} (the
+     * preview of the reset) includes a note about the expiry. Unless the reset request uses {@link ResetRequest.OutOfRange#CLAMP}, an
+     * offset that is out of range is committed unchanged, and the plan includes a note about it.
      */
     record Current() implements ResetTarget {}
 
@@ -50,7 +50,7 @@ public sealed interface ResetTarget {
     /**
      * The first record that is no older than the given duration.
      *
-     * @param ago the maximum age of the record, measured from when the plan is made
+     * @param ago the maximum age of the record, measured from when the reset is planned
      */
     record Ago(Duration ago) implements ResetTarget {}
 

@@ -4,9 +4,9 @@ package io.quorate.health;
 import io.quorate.result.Finding;
 
 /**
- * A problem in a cluster, or something that could not be read, with its impact on producers and consumers and a remedy. There is at most
- * one finding of each kind for a cluster, no matter how many partitions are affected. The message of a finding may name only some of the
- * affected resources, but the lists that its accessors return are complete.
+ * A problem in a cluster, or a failure to read part of the cluster's state. A finding describes the impact on producers and consumers, and
+ * gives a remedy. There is at most one finding of each kind for a cluster, no matter how many partitions are affected. The message of a
+ * finding may name only some of the affected resources, but the lists that its accessors return are complete.
  */
 public sealed interface HealthFinding extends Finding
         permits BrokerFinding,

@@ -15,7 +15,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a cluster through {@code Admin} into a {@link ClusterState}. It changes nothing in the cluster.
+ * Reads a cluster through {@code Admin} into a {@link ClusterState}. It changes nothing in the cluster. The state consists of sections,
+ * such as the topics or the quorum. A gap describes data that could not be read, and gives the cause.
  *
  * <pre>{@code
  * ClusterObserver observer = ClusterObserver.builder(admin)

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * }</pre>
  *
  * @param clusterId the cluster id
- * @param sections the differences by section name, such as {@code topics}
+ * @param sections the differences between the declared and the actual state, grouped into named sections such as {@code topics}
  */
 public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     /** The status of a difference. */

@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** One node: its id, roles, rack, addresses and disks. Immutable. */
+/**
+ * One node in a topology, which is the description of a cluster. A node has an id, roles, a rack, addresses and disks. Clients connect from
+ * named networks, and the node can advertise a different host in each network. Immutable.
+ */
 public final class TopologyNode {
     private final int nodeId;
     private final Set<NodeRole> roles;

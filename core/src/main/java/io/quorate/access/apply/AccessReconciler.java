@@ -50,8 +50,9 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Undeclared ACLs and quotas are kept, unless the policy {@linkplain AccessPolicy#owned() owns} them and you pass an
- * {@link AccessConsent} for their removal. Permissions are granted before others are revoked. A step is refused if the state that it was
- * planned from has changed, or if it would lock the caller out of the cluster.
+ * {@link AccessConsent} for their removal. A policy owns the resources and quota entities whose names match its ownership patterns.
+ * Permissions are granted before others are revoked. Each planned change is a step. If the state that a step depends on has changed since
+ * planning, the step is refused. A step that would lock the caller out of the cluster is also refused.
  *
  * <p>Reading needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster; changes need {@code ALTER} and {@code ALTER_CONFIGS}.
  * SCRAM users need Kafka 2.7 or later (KIP-554), and quotas need Kafka 2.6 or later (KIP-546).
@@ -60,17 +61,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A declared ACL is created even if an undeclared wildcard ACL covers it. One operation can imply another: for example, {@code READ}
  * implies {@code DESCRIBE}. If an existing ACL implies the operation of a declared ACL, the declared ACL counts as present. The two ACLs
- * must have the same principal, host and resource. An undeclared ACL for {@code ALL} operations is treated as a wildcard. An existing ACL
- * is not reported as undeclared if a declared ACL implies it.
+ * must have the same principal, host and resource. However, an undeclared ACL for {@code ALL} operations counts as a wildcard ACL, so the
+ * declared ACL is still created. An existing ACL is not reported as undeclared if a declared ACL implies it.
  *
- * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. A planned ACL can become the first
- * ACL on such a resource if other ACLs are deleted after planning. The step is then refused as stale, unless you consented to
- * {@code AVAILABILITY} for the ACL's principal.
+ * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. If someone deletes all ACLs of a
+ * resource after planning, a planned ACL becomes the first ACL on that resource. If the resource may be open, the step is then refused as
+ * stale, unless you consented to {@code AVAILABILITY} for the ACL's principal.
  *
  * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's
- * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips such an ACL and the steps that rely on that ACL. When ACLs are
- * compared, a CIDR range is assumed to overlap every other host. The metadata version is not checked for steps that you assemble yourself,
- * or when you restore a backup.
+ * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips each ACL with a CIDR host. It also skips the steps that rely on
+ * that ACL. When ACLs are compared, a CIDR range is assumed to overlap every other host. The metadata version is not checked for steps that
+ * you assemble yourself, or when you restore a backup.
  *
  * <p>For each quota key, a client gets the value of the first of these entities that sets the key: (user, client id), (user, default client
  * id), (user), (default user, client id), (default user, default client id), (default user), (client id), (default client id). An IP
@@ -181,9 +182,9 @@ public final class AccessReconciler {
     }
 
     /**
-     * Plans the changes for a report and explains each of them, for use as a pull request check. If the principal may change quotas,
-     * brokers validate the quota steps. Otherwise, the entry of each quota step says that brokers did not validate the step. Changes
-     * nothing in the cluster.
+     * Plans the changes that fix the observed differences and explains each change, for use as a pull request check. If the principal may
+     * change quotas, brokers validate the quota steps. Otherwise, the entry of each quota step says that brokers did not validate the step.
+     * Changes nothing in the cluster.
      *
      * @param report the report from {@link #observe(AccessPolicy)}
      * @param mode the allowed changes

@@ -7,15 +7,15 @@ package io.quorate.backup.plan;
  */
 public enum OffsetRestore {
     /**
-     * Restores the exact offsets if the cluster id and topic id match the backup. If an id differs, the offsets are skipped with a warning.
-     * Topic ids require Kafka 2.8 or later.
+     * Restores the offset values in the backup if the cluster id and topic id match the backup. If an id differs, the offsets are skipped
+     * with a warning. Topic ids require Kafka 2.8 or later.
      */
     EXACT,
     /**
-     * Restores the exact offsets if the cluster id and topic id match the backup, and otherwise looks up the offsets by timestamp. The
-     * backup stores the timestamp of the record that the group would have read next. The restore commits the offset of the first record on
-     * the target with that timestamp or a later one. Records may be reprocessed, but none is skipped if the target has the same records in
-     * the same order.
+     * Restores the offset values in the backup if the cluster id and topic id match the backup. Otherwise, the restore looks up the offsets
+     * by timestamp. The backup stores the timestamp of the record that the group would have read next. The restore commits the offset of
+     * the first record on the target cluster with that timestamp or a later one. Records may be reprocessed, but none is skipped if the
+     * target has the same records in the same order.
      */
     BY_TIMESTAMP
 }

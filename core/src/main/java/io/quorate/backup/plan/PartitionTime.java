@@ -5,7 +5,8 @@ import java.time.Instant;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal, public only for another package of Quorate: a lookup of the first offset at or after a timestamp.
+ * Internal type that describes a lookup of the first offset at or after a timestamp. It is public only because another Quorate package uses
+ * it.
  *
  * @param partition the partition
  * @param time the time

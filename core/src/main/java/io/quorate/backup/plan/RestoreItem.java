@@ -13,7 +13,7 @@ import org.apache.kafka.common.acl.AclBinding;
  * by their descriptions.
  */
 public sealed interface RestoreItem {
-    /** {@return the restore section that this item belongs to} */
+    /** {@return the section of the restore that this item belongs to} A section is one stage, such as topics or configs. */
     RestoreSection section();
 
     /** {@return a human-readable label, for example {@code topic orders}} */

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a restore is allowed to do. Immutable. */
+/**
+ * Options that control what the restore of a backup may do. A restore has sections, such as topics or configs. Each section has one step
+ * for each item, such as a single topic. Immutable.
+ */
 public final class RestoreOptions {
     private final Set<RestoreSection> sections;
     private final OffsetRestore offsets;

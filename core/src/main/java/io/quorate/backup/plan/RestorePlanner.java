@@ -11,20 +11,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides what a restore does, in this order:
+ * Plans the restore of a backup to a cluster, which is called the target. The restore proceeds in this order:
  *
  * <ol>
- *   <li>The target's cluster id and features are compared with the backup. If the cluster id differs, the backup's exact offsets and
+ *   <li>The target's cluster id and features are compared with the backup. If the cluster id differs, the backup's offset values and
  *       per-broker configs do not apply.
  *   <li>Missing topics are created with their configs. Existing topics are compared with the backup.
  *   <li>Configs, quotas and ACLs that are missing or different are set. If the target already has topics, a change that is risky or lowers
- *       a limit needs {@link RestoreOptions.Builder#consent}. A config change that could lock clients out needs consent on any target.
- *   <li>Committed offsets are restored for groups without members. The exact offsets are used if the cluster id and topic id match the
- *       backup. Otherwise, offsets are looked up by timestamp if you chose {@link OffsetRestore#BY_TIMESTAMP}.
+ *       a limit needs your consent: you accept its risks with {@link RestoreOptions.Builder#consent}. A config change that could lock
+ *       clients out needs consent on any target.
+ *   <li>Committed offsets are restored for groups without members. If the cluster id and topic id match the backup, the restore uses the
+ *       offset values in the backup. If the ids do not match and you chose {@link OffsetRestore#BY_TIMESTAMP}, the restore looks up the
+ *       offsets by timestamp.
  * </ol>
  *
  * <p>Nothing is ever deleted. No partition or replica is removed, and no committed offset is removed or moved backwards. If the state of an
- * item cannot be read from the target, the item is left unchanged. Planning has no side effects.
+ * item (such as a topic or an ACL) cannot be read from the target, the item is left unchanged. Planning has no side effects.
  */
 public final class RestorePlanner {
     private RestorePlanner() {}

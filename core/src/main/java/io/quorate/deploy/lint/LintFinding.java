@@ -4,7 +4,7 @@ package io.quorate.deploy.lint;
 import io.quorate.result.Finding;
 
 /**
- * A problem in a file: something that will break at run time.
+ * A problem that {@link ManifestLint} found in a deployment file, such as a Compose file. The problem will break something at run time.
  *
  * @param rule the rule that reported it
  * @param severity the severity

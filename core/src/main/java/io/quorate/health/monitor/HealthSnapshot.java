@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one poll by a {@link HealthMonitor}.
+ * The result of one poll by a {@link HealthMonitor}. A section is one part of the polled data, such as the topics or the log dirs.
  *
  * <p>Immutable.
  */
@@ -71,7 +71,7 @@ public final class HealthSnapshot {
         return number;
     }
 
-    /** {@return the start time of the poll; the data is at least this recent, except where {@link #age} reports otherwise} */
+    /** {@return the start time of the poll} Some sections may come from an earlier poll; {@link #age} tells how old they are. */
     public Instant takenAt() {
         return takenAt;
     }
@@ -142,7 +142,10 @@ public final class HealthSnapshot {
         return read.map(at -> at.isAfter(takenAt) ? Duration.ZERO : Duration.between(at, takenAt));
     }
 
-    /** {@return the latest broker probe report, which may be several polls old; empty if the probe has not run} */
+    /**
+     * {@return the latest broker probe report, which may be several polls old; empty if the probe has not run} The probe writes a record to
+     * each broker and reads the record back.
+     */
     public Optional<ProbeReport> probe() {
         return probe;
     }
@@ -264,7 +267,7 @@ public final class HealthSnapshot {
         /**
          * Sets the result of the latest broker probe. By default, the snapshot has no probe report.
          *
-         * @param report its report
+         * @param report the probe's report
          * @return this builder
          */
         public Builder probe(ProbeReport report) {

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 /**
  * The result of checking an application's topics at start-up. The result tells whether the application may start. The check compares the
  * topics with their declarations. Differences that {@linkplain TopicPolicies#isHarmful would harm the application} are violations; the
- * others are warnings. The check can fail after the application is rolled back. For example, if the newer version shortened a topic's
- * retention, the retention is now shorter than the older version declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate a
- * difference such as a shorter retention. Immutable.
+ * others are warnings. If you roll the application back to an older version, the check can fail. For example, if the newer version
+ * shortened a topic's retention, the retention is now shorter than the older version declares. Use {@link TopicPolicies#failingIfUnsafe()}
+ * to tolerate a difference such as a shorter retention. Immutable.
  */
 public final class StartUpResult implements OperationResult {
 

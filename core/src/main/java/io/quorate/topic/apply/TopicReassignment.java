@@ -66,8 +66,8 @@ public interface TopicReassignment extends AutoCloseable {
     Optional<Result> await(Duration timeout);
 
     /**
-     * Detaches from the reassignment: brokers finish the moves in progress, and no new ones are started. Applying the same policies again
-     * completes the remaining moves. Does nothing if the reassignment has ended.
+     * Detaches from the reassignment: brokers finish the moves in progress, and no new ones are started. Applying the same topic
+     * declarations again completes the remaining moves. Does nothing if the reassignment has ended.
      */
     @Override
     void close();

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads and writes a cluster policy as YAML. The format is that of {@link TopicPolicyFile}, with additional sections:
+ * Reads and writes a cluster policy as YAML. The policy declares topics, ACLs, quotas and users. The format is that of
+ * {@link TopicPolicyFile}, with additional sections:
  *
  * <pre>{@code
  * owns: [shop.*]                           # the topic, group and user names that this file manages
@@ -26,8 +27,8 @@ import java.util.List;
  * users: [shop]                            # SCRAM users; passwords are not stored here
  * }</pre>
  *
- * <p>Several files can form one policy, for example with one file for each team. Each resource name can be owned by at most one file. Only
- * that file may configure the resource.
+ * <p>Several files can form one policy, for example with one file for each team. A file owns the names that match its {@code owns} list.
+ * Each resource name can be owned by at most one file. Only that file may configure the resource.
  *
  * <p>Needs {@code org.snakeyaml:snakeyaml-engine}, which is an optional dependency.
  *

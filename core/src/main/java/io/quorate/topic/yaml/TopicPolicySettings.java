@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Reads policies from application settings supplied by a framework. Keys, values and errors are the same as in {@link TopicPolicyFile}; no
- * YAML library is needed.
+ * Reads topic policies (the declared state of topics) from application settings supplied by a framework. Keys, values and errors are the
+ * same as in {@link TopicPolicyFile}; no YAML library is needed.
  *
  * <pre>{@code
  * TopicPolicies policies = TopicPolicySettings.read(

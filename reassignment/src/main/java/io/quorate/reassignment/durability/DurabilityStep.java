@@ -10,7 +10,10 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** A step of a durability plan. Steps run in plan order; each is idempotent, and the cluster is consistent between any two of them. */
+/**
+ * A step of a durability plan, which brings a cluster to the desired replication factor, {@code min.insync.replicas} and number of
+ * controllers. Steps run in plan order; each is idempotent, and the cluster is consistent between any two of them.
+ */
 public sealed interface DurabilityStep
         permits DurabilityStep.AwaitBrokers,
                 DurabilityStep.AddVoter,

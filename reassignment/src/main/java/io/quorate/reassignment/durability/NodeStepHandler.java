@@ -2,7 +2,7 @@
 package io.quorate.reassignment.durability;
 
 /**
- * The methods of a {@link DurabilityStep.Handler} for steps that change nodes.
+ * The visitor methods of a {@link DurabilityStep.Handler} for the plan steps that change the quorum's voters or unregister a node.
  *
  * @param <R> the result type
  */
@@ -27,7 +27,8 @@ public interface NodeStepHandler<R> {
     }
 
     /**
-     * Unregisters a node. This step occurs only if the policy {@linkplain DurabilityPolicy.Builder#retire retires nodes}.
+     * Unregisters a node. This step occurs only if you declared the node as permanently removed with
+     * {@link DurabilityPolicy.Builder#retire}.
      *
      * @param step the step
      * @return the handler's result

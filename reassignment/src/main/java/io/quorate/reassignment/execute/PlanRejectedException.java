@@ -8,7 +8,7 @@ import io.quorate.internal.text.Repeats;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A plan was not run because it has problems. Nothing was changed. */
+/** Thrown when a plan, such as a reassignment plan, is not run because it has problems. Nothing was changed. */
 public final class PlanRejectedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

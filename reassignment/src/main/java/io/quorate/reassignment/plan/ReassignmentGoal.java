@@ -12,7 +12,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The goal of a reassignment.
+ * The goal of a reassignment. A {@link ReassignmentRequest} combines the goal with options. The planner turns the request into a plan, and
+ * a run executes the plan. The request's {@link MovementPolicy} determines which replicas the plan may move. The request's byte tolerance
+ * is the fraction by which the stored bytes may deviate from their target, 5 % by default.
  *
  * <pre>{@code
  * ReassignmentPlan plan = Reassignments.of(quorate).plan(ReassignmentGoal.decommission(3));
@@ -137,9 +139,10 @@ public sealed interface ReassignmentGoal {
      * moves nothing else, and copies as few bytes as possible.
      *
      * <p>The plan is empty and has a warning if the improvement would be too small. A broker's excess is the number of bytes that it stores
-     * above the limit. The improvement is large enough if the excess of at least one broker falls by more than a threshold. By default, the
-     * threshold is 2 % of the total size of that broker's replicas, counting only those that are allowed to move. This percentage is two
-     * fifths of the {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}.
+     * above the limit. The improvement is large enough if the excess of at least one broker falls by more than a threshold. The threshold
+     * is {@code 0.4 * tolerance * size}. Here, {@code size} is the total size of the replicas that may move off that broker, and
+     * {@code tolerance} is the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance} (the allowed imbalance). By
+     * default, the threshold is 2 % of {@code size}.
      *
      * <p>If a plan warns that a broker stays above the limit, a second plan may move more off that broker, because the planner does not try
      * every placement of large replicas.
@@ -197,16 +200,16 @@ public sealed interface ReassignmentGoal {
 
     /**
      * Moves replicas between the log dirs of a broker until no log dir exceeds its limit. The limit is the log dir's share of the broker's
-     * bytes, plus the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}. Shares are proportional to disk
-     * size, if known. Nothing crosses the network, and as few bytes as possible are copied.
+     * bytes, plus the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance} (the allowed imbalance). Shares are
+     * proportional to disk size, if known. Nothing crosses the network, and as few bytes as possible are copied.
      *
      * <p>The plan is empty if the improvement would be too small. A log dir's excess is the number of bytes that it stores above its limit.
-     * The improvement is large enough if the excess of any log dir falls by at least a threshold. By default, the threshold is 2 % of the
-     * total size of that log dir's replicas, counting only those that are allowed to move. This percentage is two fifths of the tolerance.
-     * Without the threshold, normal traffic would give every new plan something to move.
+     * The improvement is large enough if the excess of any log dir falls by at least a threshold. The threshold is
+     * {@code 0.4 * tolerance * size}, where {@code size} is the total size of the replicas that may move out of that log dir. By default,
+     * the threshold is 2 % of {@code size}. Without the threshold, normal traffic would give every new plan something to move.
      *
-     * <p>If a replica fits nowhere else, a log dir may exceed its limit by one fifth of the tolerance to take that replica. This margin
-     * also keeps normal traffic from causing moves in the next plan.
+     * <p>If a replica fits nowhere else, a log dir may exceed its limit by one fifth of the tolerance to take that replica. This margin is
+     * about half of the threshold, so normal traffic does not cause moves in the next plan.
      *
      * @param brokers the node ids of the brokers; empty for all
      */

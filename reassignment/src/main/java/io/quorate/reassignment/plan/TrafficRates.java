@@ -10,8 +10,8 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The client traffic of each partition, for {@link ReassignmentRequest.Builder#traffic}. Replication is not included: the planner
- * derives it from the replica lists.
+ * The client traffic of each partition, for {@link ReassignmentRequest.Builder#traffic}. Replication is not included: the reassignment
+ * planner derives it from the replica lists.
  *
  * <p>Immutable.
  */

@@ -6,8 +6,9 @@ import java.time.Duration;
 import org.assertj.core.api.AbstractAssert;
 
 /**
- * Assertions about the report of a workload. All of them fail if the report is not {@link WorkloadReport#isComplete() complete}, because
- * the records that could not be checked may have anomalies. A failure message contains the whole report.
+ * Assertions about the report of a workload, which runs test producers and consumers. All assertions fail if the report is not
+ * {@link WorkloadReport#isComplete() complete}, because the records that could not be checked may have anomalies. A failure message
+ * contains the whole report.
  */
 public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAssert, WorkloadReport> {
     WorkloadReportAssert(WorkloadReport actual) {

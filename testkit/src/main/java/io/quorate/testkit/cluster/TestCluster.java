@@ -66,6 +66,7 @@ public interface TestCluster extends AutoCloseable {
      * Returns whether the test owns the nodes, so that {@link #close()} stops them.
      *
      * @return {@code false} if the test connected to an existing cluster, or the cluster is {@linkplain TestClusterBuilder#shared() shared}
+     *     with other tests
      */
     default boolean isOwn() {
         return true;
@@ -86,10 +87,8 @@ public interface TestCluster extends AutoCloseable {
     Optional<Endpoint> zooKeeper();
 
     /**
-     * Returns the properties that any client needs to connect, with backoffs short enough for tests. If authentication is enabled, the
-     * client authenticates as the super user, to whom ACLs do not apply.
-     *
-     * @return a copy of the client properties
+     * {@return a copy of the properties that any client needs to connect, with backoffs short enough for tests} If authentication is
+     * enabled, the client authenticates as the super user, to whom ACLs do not apply.
      */
     Map<String, Object> clientConfig();
 
@@ -258,9 +257,8 @@ public interface TestCluster extends AutoCloseable {
     Path directory();
 
     /**
-     * Returns the proxied network links of a cluster that was built with {@link TestClusterBuilder#links()}.
-     *
-     * @return the links; closing the cluster also closes them
+     * {@return the proxied network links of a cluster that was built with {@link TestClusterBuilder#links()}} Closing the cluster also
+     * closes the links.
      * @throws IllegalStateException if the nodes are connected directly
      */
     Links links();
@@ -276,7 +274,8 @@ public interface TestCluster extends AutoCloseable {
     void keepFiles();
 
     /**
-     * If the test {@linkplain #isOwn owns} the nodes, this method kills them all and deletes their files. A second call does nothing.
+     * If the test {@linkplain #isOwn owns} the nodes, this method kills them all and deletes their files. The test does not own the nodes
+     * of a shared cluster, or of an existing cluster that it connected to. A second call does nothing.
      */
     @Override
     void close();

@@ -19,13 +19,14 @@ import java.util.stream.Stream;
 
 /**
  * The result of a {@link DeliveryCheck}. The check submits test {@linkplain Item items} to an application and looks for them in the
- * application's output. An item is <i>accepted</i> if the call that submitted it succeeded.
+ * application's output. Meanwhile, the check injects faults, such as a broker crash. An item is <i>accepted</i> if the call that submitted
+ * it succeeded.
  *
  * <p>The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the evidence. The error also names the
  * likely cause if the evidence rules out other causes. If an assertion fails and the check used {@link DeliveryCheck#application}, the
- * application's log and the brokers' files are kept. The error gives the path of the application's log. If the cluster is already closed,
- * or the test does not {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn own} the cluster, the application's log is kept in
- * {@code java.io.tmpdir}.
+ * application's log and the brokers' files are kept. The error gives the path of the application's log. The test owns a cluster if closing
+ * the cluster stops its nodes. If the cluster is already closed, or the test does not
+ * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn own} the cluster, the application's log is kept in {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -165,10 +166,10 @@ public final class DeliveryReport {
     /**
      * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
-     * <p>This assertion also fails if the application writes to a topic with only one replica. This rule applies only if the check used
-     * {@link DeliveryCheck#application} and injected {@link DeliveryFault#KILL_LEADER} on a cluster with several brokers. There is one
-     * exception: if the cluster's default replication factor is 1 and the topic was created during the run, {@link #assertConclusive} fails
-     * instead.
+     * <p>This method also checks replication under four conditions: the check used {@link DeliveryCheck#application}, its faults include
+     * {@link DeliveryFault#KILL_LEADER}, the cluster has several brokers, and {@code cluster.isOwn()} is true. If the application writes to
+     * a topic with only one replica, this assertion then fails. However, if the cluster's default replication factor is 1 and the topic was
+     * created during the run, {@link #assertConclusive} fails instead.
      *
      * @return this
      */
@@ -236,7 +237,8 @@ public final class DeliveryReport {
      *   <li>The application's process was killed, and a partition leader failed over.
      *   <li>At least one send failed for each topic that the application regularly writes to.
      *   <li>An offset commit was reverted, unless the application's transactions make a lost commit impossible.
-     *   <li>For each {@linkplain DeliveryCheck#dependency dependency}, items were delayed while that dependency was down.
+     *   <li>For each {@linkplain DeliveryCheck#dependency dependency} of the application, such as a database, items were delayed while that
+     *       dependency was down.
      * </ul>
      *
      * @return this

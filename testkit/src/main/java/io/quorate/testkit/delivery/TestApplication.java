@@ -52,13 +52,13 @@ import org.jspecify.annotations.Nullable;
  * <p>If a client from the kafka-clients library has a bootstrap address outside the test cluster, a Java agent stops the client before it
  * connects, and the check fails. The agent allows two kinds of outside address. The first is an address that you pass to a method of this
  * class as {@code host:port}. The second is the address of another {@link TestCluster} in the test's JVM, provided that the other cluster
- * is open when the application starts. The report names the outside addresses that clients used.
+ * is open when the application starts. The check's {@link DeliveryReport} names the outside addresses that clients used.
  *
  * <p>The placeholder <code>${quorate.instance}</code> resolves to 1 in the first instance of the application. It resolves to 2 in a
  * {@linkplain DeliveryCheck#allowSecondInstance second instance}, even after that instance is restarted.
  *
- * <p>The check configures Spring Boot's database connection pool to wait for a connection for 1 s instead of 30 s, so that calls fail
- * while the database is down.
+ * <p>The check lowers the connection timeout of Spring Boot's database connection pool from 30 s to 1 s, so that calls fail while the
+ * database is down.
  */
 public final class TestApplication {
     /** Of plain clients, Quarkus and Micronaut. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The results of a workload for one partition.
+ * The results of a workload for one partition. A workload runs test producers and a consumer group that reads their records.
  *
  * @param partition the partition
  * @param counts the record counts by outcome

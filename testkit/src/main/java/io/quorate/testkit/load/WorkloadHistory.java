@@ -23,7 +23,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The history of each record of a {@link Workload}. You can save it and verify it later, even with a newer release of Quorate.
+ * The history of each record of a {@link Workload}, which runs test producers and consumers. You can save the history and verify it later,
+ * even with a newer release of Quorate.
  *
  * <pre>{@code
  * report.history().save(Path.of("target/failover.history"));
@@ -66,11 +67,7 @@ public final class WorkloadHistory {
         return new WorkloadHistory(context.history(), service, failures, isolation, problems);
     }
 
-    /**
-     * Verifies this history. The same history always produces the same report.
-     *
-     * @return the report
-     */
+    /** {@return the report that results from verifying this history} The same history always produces the same report. */
     public WorkloadReport judge() {
         return new Reporter(this).report();
     }

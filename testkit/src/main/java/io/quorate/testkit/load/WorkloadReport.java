@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The result of a {@link Workload}: which acknowledged records were lost, duplicated, reordered or corrupted, and the availability and
- * latency that clients saw. {@link RecordCounts} and {@link RecordFaults} define each count.
+ * The result of a {@link Workload}, which runs test producers and consumers. The report tells which acknowledged records were lost,
+ * duplicated, reordered or corrupted. It also gives the availability and latency that clients saw. {@link RecordCounts} and
+ * {@link RecordFaults} define each count.
  *
  * <p>Immutable. If a report is not {@link #isComplete() complete}, a count of zero does not prove that there was no anomaly. For such a
  * report, {@link #isClean()} and {@link #lostNothing()} return false.
@@ -64,20 +65,12 @@ public final class WorkloadReport {
         return incomplete;
     }
 
-    /**
-     * Returns whether the report is complete and no acknowledged record was lost. Other anomalies are not considered.
-     *
-     * @return true if every acknowledged record was found in the log
-     */
+    /** {@return whether the report is complete and every acknowledged record was found in the log} Other anomalies are not considered. */
     public boolean lostNothing() {
         return isComplete() && faults.lost() == 0;
     }
 
-    /**
-     * Returns whether the report is complete and nothing was wrong with any record.
-     *
-     * @return true if all counts of {@link #faults()} are 0
-     */
+    /** {@return whether the report is complete and nothing was wrong with any record} All counts of {@link #faults()} are then 0. */
     public boolean isClean() {
         return isComplete() && faults.isNone();
     }
@@ -160,10 +153,8 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the partitions that were added to the topics after the workload started. The workload did not write to them, so none of its
-     * records can be lost there. Records from other writers were not verified.
-     *
-     * @return the added partitions; empty if none were added
+     * {@return the partitions that were added to the topics after the workload started; empty if none were added} The workload did not
+     * write to them, so none of its records can be lost there. Records from other writers were not verified.
      */
     public List<TopicPartition> partitionsAddedLater() {
         return history.records().addedLater();
@@ -207,7 +198,7 @@ public final class WorkloadReport {
                 .orElse(Duration.ZERO);
     }
 
-    /** {@return the history that this report is based on, which can be saved and verified again} */
+    /** {@return the history of what happened to each record} This report is based on the history, which you can save and verify again. */
     public WorkloadHistory history() {
         return history;
     }
@@ -217,7 +208,9 @@ public final class WorkloadReport {
         return new Timeline(this, history.service().activity());
     }
 
-    /** {@return the phases in chronological order; the first is called {@code "start"}} */
+    /**
+     * {@return the phases in chronological order; the first is called {@code "start"}} {@link Workload#mark(String)} begins a new phase.
+     */
     public List<PhaseReport> phases() {
         return phases;
     }
@@ -252,20 +245,16 @@ public final class WorkloadReport {
     }
 
     /**
-     * Returns the latency from a record's scheduled send time to its acknowledgement. For a transactional record, the latency ends when the
-     * commit is acknowledged. If an outage delays the send, the latency includes the whole delay.
-     *
-     * @return the percentiles
+     * {@return the percentiles of the latency from a record's scheduled send time to its acknowledgement} For a transactional record, the
+     * latency ends when the commit is acknowledged. If an outage delays the send, the latency includes the whole delay.
      */
     public LatencyPercentiles ackLatency() {
         return ackLatency;
     }
 
     /**
-     * Returns the latency from a record's scheduled send time to the end of the poll that returned the record. If a record is delivered
-     * more than once, each delivery is measured.
-     *
-     * @return the percentiles
+     * {@return the percentiles of the latency from a record's scheduled send time to the end of the poll that returned the record} If a
+     * record is delivered more than once, each delivery is measured.
      */
     public LatencyPercentiles endToEndLatency() {
         return endToEndLatency;

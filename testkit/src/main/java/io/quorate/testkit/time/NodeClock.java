@@ -2,8 +2,8 @@
 package io.quorate.testkit.time;
 
 /**
- * Internal: the clock that a Kafka node reads after a test has shifted the node's time. This class is public only because the node's
- * process loads it. It runs on the class path of any Kafka release, so it uses nothing but the JDK. Tests should not call it.
+ * Internal clock that a Kafka node reads after a test has shifted the node's time. This class is public only because the node's process
+ * loads it. It runs on the class path of any Kafka release, so it uses nothing but the JDK. Tests should not call it.
  */
 public final class NodeClock {
     private static volatile long offsetMillis;

@@ -5,8 +5,8 @@ import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when another upgrade coordinator owns the cluster's {@link UpgradeJournal}. Nothing was written, and the caller must not modify
- * the cluster.
+ * Thrown when another upgrade coordinator owns the cluster's {@link UpgradeJournal}. A coordinator runs an upgrade and stores its progress
+ * in the journal. Only one coordinator at a time may own the journal. Nothing was written, and the caller must not modify the cluster.
  */
 public final class JournalOwnershipException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

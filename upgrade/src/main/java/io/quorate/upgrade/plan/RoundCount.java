@@ -4,7 +4,8 @@ package io.quorate.upgrade.plan;
 import io.quorate.internal.text.Text;
 
 /**
- * The number of {@linkplain Wave waves} in one rolling restart of the brokers. A wave is a group of brokers that restart together.
+ * The number of {@linkplain Wave waves} in one rolling restart of the brokers. A wave, also called a round, is a group of brokers that
+ * restart together.
  *
  * @param predicted the number of waves in the plan
  * @param lowerBound a lower bound on the number of waves in any plan. The bound depends on the {@link Parallelism} limit and on how many

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a rolling upgrade to a release, or a rolling restart. Immutable. */
+/**
+ * Describes a rolling upgrade to a release, or a rolling restart. Quorate makes a plan from the request. A run is one execution of that
+ * plan. Immutable.
+ */
 public final class UpgradeRequest {
     private final Optional<KafkaVersion> target;
     private final Optional<KafkaVersion> source;
@@ -67,9 +70,10 @@ public final class UpgradeRequest {
     }
 
     /**
-     * Returns a builder for the restart step of a topology change. Each node of that step gets a {@link ConfigChange}. As with any config
-     * change, the run validates the new settings, reads them back after the restart, and reverts them if necessary. Do not replace the
-     * nodes' properties files beforehand, because the run needs the old files to revert the change.
+     * Returns a builder for the restart step of a topology change. A topology change lists the steps that take an existing cluster to a new
+     * layout. For each node that must restart, the builder has a {@link ConfigChange} with the node's new and removed settings. As with any
+     * config change, the run validates the new settings, reads them back after the restart, and reverts them if necessary. Do not replace
+     * the nodes' properties files beforehand, because the run needs the old files to revert the change.
      *
      * @param change the topology change; the steps before its restart step must be complete
      * @return the builder, with {@link Builder#onlyNodes} and a change for each node
@@ -137,7 +141,7 @@ public final class UpgradeRequest {
      * restarted.
      *
      * @param nodeId the node
-     * @return {@code false} if only other nodes were chosen
+     * @return {@code true} if the node was passed to {@code onlyNodes}, or if that method was not called
      */
     public boolean restarts(int nodeId) {
         return chosenNodes.isEmpty() || chosenNodes.contains(nodeId);
@@ -208,7 +212,8 @@ public final class UpgradeRequest {
 
         /**
          * Sets the exact release that every node runs now. A rollback needs the patch number, which Kafka does not report. The default is
-         * the release that the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} reports.
+         * the release that the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} reports. That object stops, updates and starts the
+         * nodes.
          *
          * @param value the release
          * @return this builder

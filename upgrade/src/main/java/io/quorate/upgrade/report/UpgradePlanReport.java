@@ -27,10 +27,8 @@ public final class UpgradePlanReport {
     }
 
     /**
-     * Returns the report as an HTML page: preflight results, a timeline of the node restarts by rack, the finalization steps, the point of
-     * no return, and the rollbacks.
-     *
-     * @return a self-contained HTML document
+     * {@return the report as a self-contained HTML page} The page shows the preflight results, a timeline of the node restarts by rack, the
+     * finalization steps, the point of no return (the step after which no rollback is possible), and the rollbacks.
      */
     public String html() {
         return new PlanPage(plan).write();
