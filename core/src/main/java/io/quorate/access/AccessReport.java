@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * All differences between the declared policy and a cluster's ACLs, quotas and SCRAM users.
+ * All differences between a cluster's ACLs, quotas and SCRAM users and those that you declared in an {@link AccessPolicy}. Each difference
+ * is called a drift. If a drift requires action, the drift is a violation. The other drifts are only informational.
  *
  * @param state the observed state. If a planned step relies on a part of this state that has since changed, the step is not applied
- * @param drifts all violations and informational drifts
+ * @param drifts all drifts, including the informational ones
  */
 public record AccessReport(AccessState state, List<AccessDrift> drifts) {
     /** Copies the drifts. */

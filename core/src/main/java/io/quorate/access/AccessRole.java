@@ -130,8 +130,8 @@ public enum AccessRole {
         }
     },
     /**
-     * Reassigns partitions with a throttle, which is a config of both brokers and topics. Kafka has no ACLs that allow only reassigning and
-     * throttling, so this role also allows changing ACLs and any topic config. Accepts only the name {@code *}.
+     * Reassigns partitions and sets the replication throttle configs of brokers and topics. Kafka has no ACLs that allow only reassigning
+     * and throttling, so this role also allows changing ACLs and any topic config. Accepts only the name {@code *}.
      */
     REASSIGN("reassign") {
         @Override

@@ -16,8 +16,8 @@ import org.apache.kafka.common.acl.AclBinding;
  */
 public record AccessState(String clusterId, AccessBackup access, WithoutAcls withoutAcls) {
     /**
-     * Compares individual ACLs with the cluster's ACLs. Each difference is an {@link AccessDrift}. Its {@linkplain AccessDrift#risk() risk}
-     * follows the same rules as in a comparison with an {@link AccessPolicy}. Makes no calls to the cluster.
+     * Compares individual ACLs with the cluster's ACLs. Each difference is an {@link AccessDrift}. The {@linkplain AccessDrift#risk() risk
+     * of fixing a difference} is the same as in a comparison with an {@link AccessPolicy}. Makes no calls to the cluster.
      *
      * @param present the ACLs that should exist
      * @param absent the ACLs that should not exist

@@ -19,8 +19,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The planned steps that would revoke the caller's own permission to describe and alter ACLs and quotas. Only a super user could undo these
- * steps.
+ * The planned ACL changes (steps) that would revoke the caller's own permission to describe and alter ACLs and quotas. Only a super user
+ * could undo these steps.
  *
  * @param steps the offending steps; empty if there is no risk of lockout
  * @param reason the explanation; empty if there is no risk of lockout

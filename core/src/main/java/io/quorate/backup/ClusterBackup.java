@@ -26,9 +26,9 @@ import java.util.stream.Stream;
  * ClusterBackup saved = ClusterBackup.readFrom(Path.of("cluster.json"));
  * }</pre>
  *
- * <p>Each section records whether it is complete, partial, unavailable or denied. An incomplete section also records the reason. An
- * unreadable section is never saved as empty. {@link #NOT_CONTAINED} lists what is omitted on purpose, including records and the metadata
- * log. Recovering a lost quorum requires the disks of its controllers.
+ * <p>A backup consists of sections, such as the topics or the ACLs. Each section records whether it is complete, partial, unavailable or
+ * denied. An incomplete section also records the reason. An unreadable section is never saved as empty. {@link #NOT_CONTAINED} lists what
+ * is omitted on purpose, including records and the metadata log. Recovering a lost quorum requires the disks of its controllers.
  *
  * <p>A partition that is being reassigned is saved with the target replicas of the reassignment. If reassignments could not be listed, a
  * topic with out-of-sync replicas makes the backup incomplete. Such a topic may be in a reassignment, so its replica lists may contain both
@@ -53,8 +53,8 @@ public record ClusterBackup(
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
     /**
-     * The kinds of data that a backup omits. Each backup file repeats this list. Although share groups and Streams groups are on the list,
-     * a backup can contain them. If a backup contains a group of either type, the backup file leaves both types off the list.
+     * The kinds of data that a backup omits. Each backup file repeats this list. This constant names share groups and Streams groups, but
+     * Quorate can back up both types. If a backup contains a group of either type, the list in that backup's file names neither type.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",
@@ -132,7 +132,7 @@ public record ClusterBackup(
                 && gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED && !gap.needsNewerClient());
     }
 
-    /** {@return everything that could not be read: the gaps of all sections, in the order of the document} */
+    /** {@return a description of everything that could not be read, for all sections, in the order of the JSON document} */
     public List<Gap> gaps() {
         Stream<Observed<?>> first = Stream.of(features, racks, topics);
         Stream<Observed<?>> last = Stream.of(groups, access.acls(), access.quotas(), access.scramUsers());

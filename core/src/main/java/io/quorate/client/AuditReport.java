@@ -11,7 +11,7 @@ import java.util.Map;
  * The result of auditing a client configuration.
  *
  * @param role the kind of client
- * @param goal the goal that the configuration was audited against
+ * @param goal the tuning goal that the configuration was audited against, such as no data loss or low latency
  * @param findings all findings, the most severe first
  * @param survival the failures that the client tolerates
  */

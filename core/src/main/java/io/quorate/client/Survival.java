@@ -4,7 +4,7 @@ package io.quorate.client;
 import java.util.List;
 
 /**
- * The failures that a client tolerates with its audited settings, and the failures that it does not tolerate.
+ * The failures that a client tolerates and does not tolerate, according to a {@link ClientAudit} (a check of the client's settings).
  *
  * <p>For a producer with {@code acks=all}, the audit reports how long a partition may be unavailable before a send fails. This duration is
  * a lower bound, and is the smallest of the following limits.

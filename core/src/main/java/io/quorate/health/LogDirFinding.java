@@ -81,7 +81,7 @@ public sealed interface LogDirFinding extends HealthFinding {
     }
 
     /**
-     * Log dirs are low on disk space. For the fullest log dir, {@link #remedy()} suggests a reassignment goal that would free space, and
+     * Log dirs are low on disk space. For the fullest log dir, {@link #remedy()} suggests a kind of reassignment that would free space, and
      * {@link #what()} names the largest topics. {@code what()} also reports how much of the volume is used by data other than the replicas
      * in that log dir. This other data includes indexes, the metadata log, and other log dirs on the same volume. It also includes replicas
      * that are being deleted, and replicas that are being copied from another log dir.

@@ -12,8 +12,8 @@ public interface ClusterCondition {
      * Returns the reasons why the condition is not met.
      *
      * @param state the observed cluster state
-     * @return a sentence for each reason; empty if the condition holds. If the condition needs a {@link Section} that could not be read,
-     *     the failed read is listed as a reason
+     * @return a sentence for each reason; empty if the condition holds. If the condition needs a {@linkplain Section part of the cluster
+     *     state} that could not be read, the failed read is listed as a reason
      */
     List<String> missing(ClusterState state);
 

@@ -38,8 +38,9 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>The probe asks brokers for their supported features through {@code Admin}. If those features do not include {@code metadata.version},
  * the probe also reads the broker's {@code inter.broker.protocol.version}. If neither response identifies the broker's release, the probe
- * sends an {@code ApiVersions} request on a separate connection. Controllers are always queried with {@code ApiVersions}. The
- * {@code ApiVersions} request needs no authorization. To let the probe send this request to a node, set the node's endpoint on the builder.
+ * sends an {@code ApiVersions} request on a separate connection. The probe can query a dedicated controller only with {@code ApiVersions}.
+ * The {@code ApiVersions} request needs no authorization. To let the probe send this request to a node, set the node's endpoint on the
+ * builder.
  *
  * <p>The probe is thread-safe, changes nothing in the cluster, and was tested on Kafka 2.1 to 4.3. The caller closes {@code Admin}.
  */
@@ -59,10 +60,9 @@ public final class KafkaVersionProbe {
     }
 
     /**
-     * Returns a builder.
+     * {@return a builder}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the builder
      */
     public static Builder builder(Admin admin) {
         return new Builder(admin);
@@ -263,8 +263,10 @@ public final class KafkaVersionProbe {
         }
 
         /**
-         * Sets the endpoint of a node, for the {@code ApiVersions} request that {@code Admin} does not expose. A node without an endpoint
-         * is queried through {@code Admin} only.
+         * Sets the endpoint of a node, for the {@code ApiVersions} request that {@code Admin} does not expose. If a dedicated controller
+         * has no endpoint, the probe does not query that controller. If a broker has no endpoint, the probe queries that broker only
+         * through {@code Admin}. As an exception, if kafka-clients is older than 4.2, a broker's endpoint defaults to its advertised
+         * address.
          *
          * @param nodeId the node
          * @param endpoint the address of one of the node's listeners. If the node is a controller, use a controller listener

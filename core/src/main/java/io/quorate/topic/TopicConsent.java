@@ -2,7 +2,8 @@
 package io.quorate.topic;
 
 /**
- * Your acceptance of one kind of {@link Risk} for the changes to one topic. It has no effect if no planned change has that risk.
+ * Your acceptance of one kind of {@link Risk}, such as data loss, for the changes to one topic. If no planned change has that risk, the
+ * consent has no effect.
  *
  * @param topic the topic name
  * @param risk the accepted risk
@@ -11,7 +12,8 @@ public record TopicConsent(String topic, Risk risk) {
     /**
      * Validates the risk.
      *
-     * @throws IllegalArgumentException if the risk is {@code HEAVY}, {@code IDENTITY} or {@code IMPOSSIBLE}, which no consent overrides
+     * @throws IllegalArgumentException if the risk is {@code HEAVY} (replicas must be copied), {@code IDENTITY} (the topic id is not the
+     *     declared id) or {@code IMPOSSIBLE} (Kafka cannot make the change, or cannot make it safely). No consent overrides these risks
      */
     public TopicConsent {
         // Callers pass on the risk of a drift, which a later release may lower.

@@ -19,8 +19,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link ClusterTopology}. {@link #build()} rejects an invalid topology and reports all problems at once. Not
- * thread-safe.
+ * Builds a {@link ClusterTopology}, the declared layout of a cluster. {@link #build()} rejects an invalid topology and reports all problems
+ * at once. Not thread-safe.
  */
 @CanIgnoreReturnValue
 public final class ClusterTopologyBuilder {
@@ -293,7 +293,8 @@ public final class ClusterTopologyBuilder {
      *
      * <p>{@link #build()} refuses a key that exists only in other Kafka releases. It also refuses a key that looks like a misspelled Kafka
      * key, unless the declared release is newer than all releases that Quorate knows. Any other unknown key is accepted, and
-     * {@link ClusterTopology#check()} warns of it. If an unknown key configures a secret, its value must refer to a config provider.
+     * {@link ClusterTopology#check()} warns of it. If an unknown key holds a secret such as a password, the value must refer to a config
+     * provider.
      *
      * @param key the name of a broker property in the declared Kafka release, or of a plugin property
      * @param value its value

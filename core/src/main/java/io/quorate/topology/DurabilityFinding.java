@@ -3,7 +3,7 @@ package io.quorate.topology;
 
 import io.quorate.internal.text.Text;
 
-/** A risk in the replication or storage settings of a topology. */
+/** A risk in the replication or storage settings of a topology (the declared layout of a cluster). */
 public sealed interface DurabilityFinding extends TopologyFinding {
     /**
      * If a rack is lost, some partitions fall below {@code min.insync.replicas} and reject writes with {@code acks=all}.

@@ -34,7 +34,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Restores a backup to the same or another cluster. The plan is the dry run: review it, then apply it.
+ * Restores a backup to the same or another cluster. First create a plan, which changes nothing. Then review and apply the plan.
  *
  * <pre>{@code
  * ClusterRestore restore = ClusterRestore.using(admin);
@@ -55,7 +55,7 @@ import org.apache.kafka.clients.admin.Admin;
  * offsets exactly as they were saved requires 2.8 or later, because it relies on topic ids (KIP-516). This class is thread-safe. The caller
  * owns {@code Admin} and closes it.
  *
- * <p>If the backup lacks a topic's replica lists or configs, the restore does not create that topic. If some topics are hidden from the
+ * <p>If the backup lacks a topic's replica lists or configs, the restore does not create that topic. If ACLs hide some topics from the
  * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused.
  *
  * <p>The plan warns of each saved offset that cannot be used in the target cluster, for example because its partition does not exist there.

@@ -2,8 +2,8 @@
 package io.quorate.health.monitor;
 
 /**
- * Receives the events and snapshots of a {@link HealthMonitor}. They are delivered in order on the monitor's only thread, so a slow
- * listener delays the next poll. An exception from a listener is logged once and otherwise ignored.
+ * Receives the events (detected changes) and snapshots (poll results) of a {@link HealthMonitor}. They are delivered in order on the
+ * monitor's only thread, so a slow listener delays the next poll. An exception from a listener is logged once and otherwise ignored.
  */
 @FunctionalInterface
 public interface HealthListener {

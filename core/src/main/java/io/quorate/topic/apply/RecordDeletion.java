@@ -37,8 +37,9 @@ import org.apache.kafka.common.TopicPartition;
  * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).requireSuccess();
  * }</pre>
  *
- * <p>The principal needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. Moving a group's offsets needs
- * READ on the group and on the topics.
+ * <p>The principal needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. If you call
+ * {@code movingGroups()}, the plan also moves the affected groups' committed offsets to the new log start offset. This move needs READ on
+ * the groups and on the topics.
  *
  * <p>This class is thread-safe. The caller owns the {@code Admin} client and closes it. If no broker responds, each method throws
  * {@link io.quorate.observe.ClusterObservationException}.
@@ -103,9 +104,9 @@ public final class RecordDeletion {
      * nothing.
      *
      * <p>Kafka's timestamp lookup skips records without a timestamp, as if they were old. If records without a timestamp are followed by a
-     * record that is older than the cutoff time, the plan deletes them. Otherwise, the plan keeps them and includes a note. To find out
-     * whether the lookup skipped any records that should be kept, this method fetches the record just before the returned offset. The fetch
-     * requires both {@link #checkWith} and READ on the topic.
+     * record that is older than the cutoff time, the plan deletes the records without a timestamp too. Otherwise, the plan keeps those
+     * records and includes a note. To find out whether the lookup skipped any records that should be kept, this method fetches the record
+     * just before the returned offset. The fetch requires both {@link #checkWith} and READ on the topic.
      *
      * <p>If the method cannot fetch that record, it relies on the brokers' metadata, which reveals records without a timestamp in only two
      * cases. In the first case, an idempotent producer wrote the records, and the principal may describe producers (this needs READ on the
@@ -151,7 +152,7 @@ public final class RecordDeletion {
      * If the plan no longer matches the cluster, {@link #apply} refuses the plan and says what has changed. Sends no request.
      *
      * @param json the result of {@link RecordDeletionPlan#toJson()}
-     * @return the plan, with the same fingerprint
+     * @return the plan, with the same fingerprint (the digest that identifies the planned changes)
      * @throws IllegalArgumentException if the JSON does not describe an executable record deletion plan
      * @throws io.quorate.result.PlanChangedException if the planned changes were edited in the JSON
      */
@@ -166,7 +167,7 @@ public final class RecordDeletion {
      * Applies a plan, as {@link #apply(RecordDeletionPlan, Collection)} does.
      *
      * @param plan the plan
-     * @param consents a consent to {@link Risk#DATA_LOSS} for each topic that loses records
+     * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
      * @return the result, with the reason for each failure
      */
     public OperationResult apply(RecordDeletionPlan plan, TopicConsent... consents) {
@@ -179,7 +180,7 @@ public final class RecordDeletion {
      * independently.
      *
      * @param plan the plan
-     * @param consents a consent to {@link Risk#DATA_LOSS} for each topic that loses records
+     * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
      * @return the result. It is successful if Kafka reports every new log start offset, and if all planned group offsets were committed
      */
     public OperationResult apply(RecordDeletionPlan plan, Collection<TopicConsent> consents) {

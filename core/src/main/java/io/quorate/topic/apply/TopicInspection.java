@@ -5,10 +5,10 @@ import io.quorate.topic.TopicPolicies;
 import java.util.List;
 
 /**
- * The result of {@link TopicReconciler#inspect}.
+ * The result of {@link TopicReconciler#inspect}, which checks the topics that an application uses but does not declare.
  *
  * @param warnings one sentence for each probable mistake, with its remedy
- * @param declarations policies that match the current state of the topics; the policy for a missing topic declares one partition
+ * @param declarations topic declarations that match the current state of the topics. A missing topic is declared with one partition
  */
 public record TopicInspection(List<String> warnings, TopicPolicies declarations) {
     /** Copies the warnings. */

@@ -32,7 +32,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Executes durability plans.
+ * Executes durability plans. A durability plan lists the steps that give a cluster the required replication factor,
+ * {@code min.insync.replicas} and number of controllers. A run is one execution of a plan.
  *
  * <pre>{@code
  * DurabilityExecutor durability = DurabilityExecutor.builder(quorate)
@@ -64,30 +65,27 @@ public final class DurabilityExecutor {
     }
 
     /**
-     * Returns an executor with default settings.
+     * {@return an executor with default settings}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the executor
      */
     public static DurabilityExecutor using(Admin admin) {
         return builder(admin).build();
     }
 
     /**
-     * Returns a builder.
+     * {@return a builder}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the builder
      */
     public static Builder builder(Admin admin) {
         return new Builder(ReassignmentExecutor.builder(admin));
     }
 
     /**
-     * Returns a builder with the client, the timeout and the clock of a {@link Quorate}.
+     * {@return a builder with the client, the timeout and the clock of a {@link Quorate}}
      *
      * @param quorate the cluster
-     * @return the builder
      */
     public static Builder builder(Quorate quorate) {
         return new Builder(ReassignmentExecutor.builder(quorate));
@@ -108,8 +106,8 @@ public final class DurabilityExecutor {
      *     existing records. Also thrown if the plan {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal lacks
      *     permission to describe some topics
      * @throws StalePlanException if the plan is for another cluster
-     * @throws io.quorate.claim.ClaimException if another tool has {@linkplain io.quorate.claim.Claims claimed} a node, or the claims cannot
-     *     be read
+     * @throws io.quorate.claim.ClaimException if another tool has {@linkplain io.quorate.claim.Claims claimed} (locked) a node, or the
+     *     claims cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
     public DurabilityExecution start(DurabilityPlan plan) {
@@ -126,7 +124,7 @@ public final class DurabilityExecutor {
     }
 
     /**
-     * Resumes the unfinished run, using the plan that is stored in the journal. See
+     * Resumes the unfinished run, using the plan that is stored in the journal (a log for crash recovery). See
      * {@link io.quorate.reassignment.Reassignments#resumeDurability()}.
      *
      * @return the run; empty if there is none

@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The result of a {@link DurabilityExecutor} run.
+ * The result of a run, in which a {@link DurabilityExecutor} executes a plan to make a cluster meet a policy. The policy specifies the
+ * replication factor, {@code min.insync.replicas} and the number of controllers.
  *
  * @param outcome how the run ended
  * @param checklist the checks of the cluster against the policy after the run; empty if the cluster could not be read

@@ -11,7 +11,7 @@ import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/** An operation stopped before it finished, leaving the cluster consistent. To continue, plan again and run the new plan. */
+/** An operation, such as a reassignment, stopped early. The cluster is consistent. To continue, plan again and run the new plan. */
 public final class OperationHaltedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
@@ -34,7 +34,7 @@ public final class OperationHaltedException extends KafkaOperationException {
                 "; ", Repeats.similar(reasons.stream().map(Text::withoutPeriod).toList()));
     }
 
-    /** {@return why it stopped; a sentence for each reason} */
+    /** {@return why the operation stopped; a sentence for each reason} */
     public List<String> reasons() {
         return List.copyOf(reasons);
     }

@@ -59,14 +59,15 @@ import org.apache.kafka.common.KafkaException;
  * }</pre>
  *
  * <p>A run is one execution of a plan. The run reads the cluster before each step, skips completed moves, and takes over moves that are
- * already in progress. If the process is killed, start the same plan again with the same
- * {@linkplain Builder#journal(ReassignmentJournal) journal}. Only one run can own the journal of a cluster at any time.
+ * already in progress. If the process is killed, start the same plan again with the same {@linkplain Builder#journal(ReassignmentJournal)
+ * journal}, which stores the state of the run. Only one run can own the journal of a cluster at any time.
  *
  * <p>This class is thread-safe and needs Kafka 2.4 or later (KIP-455). The {@code Admin} client must stay open until the run has ended.
  *
- * <p>After the last move, a run verifies the goal of the plan. If the goal depends on other clients' reassignments, the run first waits for
- * them. The run then checks each of the following conditions that applies to the goal. A replica or partition is "in scope" if the plan's
- * {@link io.quorate.reassignment.plan.ReassignmentRequest} allows changes to its topic.
+ * <p>After the last move, a run verifies the goal of the plan (the requested outcome, such as an empty broker). If the goal depends on
+ * other clients' reassignments, the run first waits for them. The run then checks each of the following conditions that applies to the
+ * goal. A replica or partition is "in scope" if the plan's {@link io.quorate.reassignment.plan.ReassignmentRequest} allows changes to its
+ * topic.
  *
  * <ul>
  *   <li>Each new broker has its planned replicas. It also has at least one replica, unless there are fewer replicas in scope than brokers.
@@ -84,9 +85,9 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>After changing a throttle rate or {@code cordoned.log.dirs}, a run waits up to 10 s for the broker to report the new value. If the
  * wait times out, the run continues and adds a warning to {@link ReassignmentResult#facts()}. In that case, check the broker's config
- * before you start another run. Each run saves the reported values, and restores those values when it ends. The next run could therefore
- * restore an outdated value. {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning about such a timeout, but do not add it
- * to their results.
+ * before you start another run. Before a run changes a config, the run saves the value that the broker reports. The run restores that value
+ * at the end. If the broker still reports an outdated value, the next run could save and restore that outdated value.
+ * {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning about such a timeout, but do not add it to their results.
  *
  * <p>Kafka loses the leader epochs when the leader replica of an empty partition moves to another log dir (KAFKA-15608), so followers
  * cannot fetch until the next record is written. As a workaround, a run hands the leadership to a follower and back. This handover is

@@ -4,7 +4,7 @@ package io.quorate.reassignment.journal;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** A journal could not be read or written, or has invalid content. */
+/** A journal could not be read or written, or has invalid content. A journal stores a reassignment's state for crash recovery. */
 public final class JournalException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

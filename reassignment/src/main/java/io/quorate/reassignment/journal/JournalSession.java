@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads and writes the journal records of one plan. {@linkplain ReassignmentJournal#open Opening} a session makes the caller the owner of
- * the journal, and only the current owner can write records. Use a session from one thread at a time.
+ * Reads and writes the journal records of one reassignment plan. A journal stores the state of a run (one execution of a plan), so that the
+ * run can resume after a crash. {@linkplain ReassignmentJournal#open Opening} a session makes the caller the owner of the journal, and only
+ * the current owner can write records. Use a session from one thread at a time.
  */
 public interface JournalSession extends AutoCloseable {
     /** {@return the cluster id} */
@@ -44,9 +45,10 @@ public interface JournalSession extends AutoCloseable {
     }
 
     /**
-     * Deletes the plan's records. The caller must have checked that {@link JournalState#isSettled()} is true. If the process crashes during
-     * the deletion, {@code isSettled()} is still true for the remaining records. Nothing can be appended after this call. The default
-     * implementation does nothing, which suits a journal that keeps everything.
+     * Deletes the plan's records. The caller must have checked that {@link JournalState#isSettled()} is true, which means that no run is
+     * unfinished and no config remains to be restored. If the process crashes during the deletion, the remaining records still meet that
+     * condition. Nothing can be appended after this call. The default implementation does nothing, which suits a journal that keeps
+     * everything.
      *
      * @throws JournalException if the records could not be deleted. The remaining records do not block other runs
      */

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The status of a move, derived only from the cluster state.
+ * The status of a move (the planned reassignment of one partition), derived only from the cluster state.
  *
  * @deprecated use {@link io.quorate.reassignment.progress.MoveState}, which a running reassignment reports for each move
  */

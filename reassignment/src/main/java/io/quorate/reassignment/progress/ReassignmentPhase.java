@@ -3,9 +3,9 @@ package io.quorate.reassignment.progress;
 
 import java.util.Locale;
 
-/** The phases of a reassignment run. */
+/** The phases of a run, which is one execution of a reassignment plan. */
 public enum ReassignmentPhase {
-    /** The run reads the cluster and records the planned changes in the journal. */
+    /** The run reads the cluster and records the planned changes in the journal (a log for crash recovery). */
     PREPARING,
     /** The run copies replicas. */
     MOVING,
@@ -15,7 +15,7 @@ public enum ReassignmentPhase {
     ELECTING_LEADERS,
     /** The run moves replicas between the log dirs of their brokers. */
     MOVING_LOG_DIRS,
-    /** The run verifies that the cluster meets the goal of the plan. */
+    /** The run verifies that the cluster meets the goal of the plan, for example that a broker is empty. */
     CHECKING,
     /** The run rolls back its moves. */
     GOING_BACK,

@@ -5,7 +5,7 @@ import io.quorate.internal.text.Text;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** An event that concerns the replication throttle of a running reassignment. */
+/** An event that concerns the replication throttle of a run, which is one execution of a reassignment plan. */
 public sealed interface ThrottleEvent {
     /** {@return a one-sentence description} */
     String describe();

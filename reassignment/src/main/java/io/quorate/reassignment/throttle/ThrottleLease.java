@@ -24,9 +24,9 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * A lease is a replication throttle that is set for the duration of a reassignment. The original throttle configs are written to a journal
- * before the first change, and restored at the end. Configs that had a value get that value back, and configs that were unset are deleted.
- * In the meantime, other clients may change the entries of a throttled replica list, such as {@code leader.replication.throttled.replicas}.
- * The lease preserves their changes.
+ * (a log for crash recovery) before the first change, and restored at the end. Configs that had a value get that value back, and configs
+ * that were unset are deleted. In the meantime, other clients may change the entries of a throttled replica list, such as
+ * {@code leader.replication.throttled.replicas}. The lease preserves their changes.
  *
  * <p>The lease changes only per-topic and per-broker configs. A default for the whole cluster (broker {@code ""}) stays as it is. The
  * lease's rate on a broker overrides this default until the lease is released.
@@ -67,8 +67,8 @@ public final class ThrottleLease {
     }
 
     /**
-     * Prepares a lease. Changes nothing yet. If the journal records an unreleased lease of the same plan, the new lease continues that
-     * lease, and takes over the original config values from the journal.
+     * Prepares a lease. Changes nothing yet. If the journal records an unreleased lease of the same reassignment plan, the new lease
+     * continues that lease, and takes over the original config values from the journal.
      *
      * @param gateway the gateway that reads and writes the configs of the cluster
      * @param journal the journal for the original config values
@@ -99,9 +99,9 @@ public final class ThrottleLease {
      *
      * @param moves all moves that are in flight or about to be submitted
      * @param onlineBrokers the brokers that are alive; other brokers are skipped, and get their rate when they are back
-     * @return the throttle status. Submit a move only if the status {@link ThrottleStatus#covers covers} that move
+     * @return the throttle status. Submit a move only if {@link ThrottleStatus#covers} confirms that the move is throttled
      * @throws JournalException if an original value could not be written to the journal; that config was not changed
-     * @throws JournalOwnershipException if another run has taken over the journal; nothing was changed
+     * @throws JournalOwnershipException if another reassignment has taken over the journal; nothing was changed
      * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
      */
     @CanIgnoreReturnValue
@@ -245,7 +245,7 @@ public final class ThrottleLease {
      * <p>Once all configs have been restored, a call to {@link #renew} starts a new lease.
      *
      * @param onlineBrokers the brokers that are alive; other brokers are not contacted
-     * @return the pending cleanup, if any
+     * @return the throttle status, which lists the topics and brokers whose configs could not be restored
      */
     public synchronized ThrottleStatus release(Set<Integer> onlineBrokers) {
         moves = List.of();

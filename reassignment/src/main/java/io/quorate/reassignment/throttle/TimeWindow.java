@@ -14,17 +14,18 @@ import java.util.Optional;
  * <p>The window is open whenever the local time in its time zone is between its start and its end. A window that spans a change of daylight
  * saving time is therefore an hour shorter or longer. Immutable.
  *
- * <p>Leader elections, moves that repair a partition, and the steps of a {@link io.quorate.reassignment.durability.DurabilityPlan} also
- * wait for the window to open. This wait does not count towards the
- * {@linkplain io.quorate.reassignment.execute.ReassignmentExecutor.Builder#stallTimeout stall timeout}.
+ * <p>Even urgent moves wait for the window to open, for example a move that replaces a replica on a failed broker. Leader elections also
+ * wait, as do the steps of a {@link io.quorate.reassignment.durability.DurabilityPlan} (a plan that changes replication settings). This
+ * wait does not count towards the {@linkplain io.quorate.reassignment.execute.ReassignmentExecutor.Builder#stallTimeout stall timeout}.
  *
- * <p>Running copies are throttled outside the window even if the run has no throttle of its own. A window therefore needs the same ACLs as
- * a throttled move. If an existing follower of a moving partition falls out of sync, the window's throttle also applies to that follower.
- * Once the running copies have finished, the throttle is removed until the window opens.
+ * <p>Running copies are throttled outside the window even if the reassignment has no throttle of its own. A window therefore needs the same
+ * ACLs as a throttled move. If an existing follower of a moving partition falls out of sync, the window's throttle also applies to that
+ * follower. Once the running copies have finished, the throttle is removed until the window opens.
  *
- * <p>If the process that runs the reassignment crashes, the brokers keep the last throttle rate until the run is resumed.
- * {@link io.quorate.reassignment.Reassignments#resume()} continues the run with the same window. If you need to continue or roll back
- * outside the window, first close the run. Then start the same plan with the same journal and no window.
+ * <p>If the process that runs the reassignment crashes, the brokers keep the last throttle rate until you resume the reassignment.
+ * {@link io.quorate.reassignment.Reassignments#resume()} uses the same window. If you need to continue or roll back outside the window,
+ * first call {@code close()} on the running {@code ReassignmentExecution}. Then start the same plan without a window, and with the same
+ * journal (the store of the reassignment's progress).
  */
 public final class TimeWindow {
     private final LocalTime start;
@@ -59,7 +60,7 @@ public final class TimeWindow {
     /**
      * Sets the throttle of the copies that are still running when the window closes. The default is the
      * {@linkplain io.quorate.reassignment.execute.ReassignmentExecutor.Builder#lowestThrottle executor's lowest throttle}, which is 1 MB/s
-     * unless you change it. A run whose own throttle is lower keeps its own throttle.
+     * unless you change it. If the reassignment's own throttle is lower, that throttle applies.
      *
      * @param rate how much each broker may send and receive. If this rate is below a partition's write rate multiplied by the replication
      *     factor, the copy of that partition falls behind

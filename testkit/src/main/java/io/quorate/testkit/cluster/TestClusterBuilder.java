@@ -87,7 +87,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets the number of combined nodes, or of ZooKeeper brokers. Their ids start at 1. Default: 3.
+     * Sets the number of combined nodes, or of brokers in ZooKeeper mode. Their ids start at 1. Default: 3.
      *
      * @param count the number of nodes; must be at least 1
      * @return this builder
@@ -98,8 +98,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Chooses between combined nodes, separate brokers and controllers, and ZooKeeper brokers. By default, each node is both a broker and a
-     * controller. If any node runs a release before 3.3, the default is ZooKeeper brokers instead.
+     * Chooses between combined nodes, separate brokers and controllers, and brokers in ZooKeeper mode. By default, each node is both a
+     * broker and a controller. If any node runs a release before 3.3, the default is ZooKeeper mode instead.
      *
      * @param newLayout the layout
      * @return this builder
@@ -325,8 +325,8 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Starts the nodes and waits until all are ready. The first start of a release on a machine also creates a class data archive, and
-     * therefore takes a few seconds longer.
+     * Starts the nodes and waits until all are ready. The first start of a release on a machine also creates a JVM class data archive to
+     * speed up later starts, and therefore takes a few seconds longer.
      *
      * @return the running cluster
      * @throws IllegalArgumentException if the configuration is invalid; the message lists the reasons

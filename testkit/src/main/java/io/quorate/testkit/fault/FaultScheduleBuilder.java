@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Builds a {@link FaultSchedule}. */
+/** Builds a {@link FaultSchedule}, a reproducible sequence of random faults for a test cluster. */
 public final class FaultScheduleBuilder {
     private final long seed;
     private Set<FaultKind> kinds = EnumSet.of(FaultKind.KILL, FaultKind.STOP, FaultKind.PAUSE);

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** A network fault on a link. Several conditions can be combined. */
+/** A network fault on a link (the connections from one peer to one node of a test cluster). Several conditions can be combined. */
 public final class LinkCondition {
     static final LinkCondition NONE = new LinkCondition(0, 0, Duration.ZERO);
 

@@ -9,9 +9,10 @@ import java.net.UnknownHostException;
 import java.util.OptionalInt;
 
 /**
- * Internal, public only for another package of Quorate: the loopback address from which a node opens its connections. All of 127.0.0.0/8 is
- * loopback on Linux. The proxies of {@link Links} identify a node by this address and never inspect the traffic. They therefore work with
- * TLS and SASL, and with releases that do not identify the node in their requests.
+ * Internal class that provides the loopback address from which a test cluster's node opens its connections. The class is public only
+ * because another Quorate package uses it. All of 127.0.0.0/8 is loopback on Linux. The proxies of {@link Links} identify a node by this
+ * address and never inspect the traffic. The proxies therefore work with TLS and SASL, and with releases that do not identify the node in
+ * their requests.
  */
 public final class NodeAddress {
     /** Away from 127.0.0.1, the address of everybody else, and from 127.0.1.1, that of Debian's host names. */

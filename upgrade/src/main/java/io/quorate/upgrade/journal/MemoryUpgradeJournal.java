@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An in-memory {@link UpgradeJournal} for tests. Another process cannot resume an upgrade that uses this journal.
+ * An in-memory {@link UpgradeJournal} for tests. A journal stores the state that an upgrade needs to resume. Another process cannot resume
+ * an upgrade that uses this journal.
  *
- * <p>Thread-safe. Opening a cluster's journal fails while it has another owner.
+ * <p>Thread-safe. If a cluster's journal is already open, another attempt to open that journal fails.
  */
 public final class MemoryUpgradeJournal implements UpgradeJournal {
     private final Map<String, List<UpgradeRecord>> records = new HashMap<>();

@@ -22,7 +22,7 @@ import java.util.Map;
  * Serializes upgrade plans to and from UTF-8 JSON. The same plan always produces the same bytes. The caller closes the streams.
  *
  * <p>The JSON contains the whole plan except for secret config values, such as passwords. Pass those values to {@link #read(InputStream,
- * Map)}. You may reformat the JSON. If you edit its content, the checksums no longer match and the plan is rejected. A run checks the
+ * Map)}. You may reformat the JSON. If you edit its content, the checksums no longer match and the plan is rejected. An upgrade checks the
  * preconditions of a saved plan again before it stops the first node.
  */
 public final class UpgradePlanJson {
@@ -55,8 +55,8 @@ public final class UpgradePlanJson {
     }
 
     /**
-     * Reads a plan. The JSON contains no secrets. If the plan's config change sets secrets, the returned plan can be described, finalized
-     * and rolled back, but cannot be started. To start such a plan, use {@link #read(InputStream, Map)}.
+     * Reads a plan. The JSON contains no secrets. If the plan's config change sets secrets, you cannot start the returned plan. You can
+     * still describe the plan, and finalize or roll back its upgrade. To start such a plan, use {@link #read(InputStream, Map)}.
      *
      * @param in a stream that contains one JSON document
      * @return the plan

@@ -29,8 +29,9 @@ import java.util.stream.Stream;
  * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}.
  * Each substituted value must be a single word that is safe to pass to a shell; otherwise the operation fails.
  *
- * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}. If a command
- * rejects the caller because the host has already seen a higher token, the command must exit with 75. Its last output line must then be
+ * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}, a number that
+ * increases each time a process takes over a run. A run is one execution of an upgrade or a rolling restart. If a command rejects the
+ * caller because the host has already seen a higher token, the command must exit with 75. Its last output line must then be
  * {@code runId/token}, with the values of the run that used the higher token. Any other exit code is a failure.
  *
  * <p>A host may become unreachable between the stop and the start of its node. Quorate assumes that this has happened if a command exits
@@ -113,11 +114,11 @@ public final class CommandLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Returns a lifecycle that calls {@code quorate-node} on each host through {@code ssh}, with the ssh configuration of the user
-     * who runs this process. Runs no command yet.
+     * Returns an instance that calls {@code quorate-node} on each host through {@code ssh}, with the ssh configuration of the user who runs
+     * this process. Runs no command yet.
      *
      * @param hosts the host of each node id: a name, an address, an alias from the ssh configuration, or {@code user@host}
-     * @return the lifecycle
+     * @return the instance
      * @throws IllegalArgumentException if a host is invalid
      */
     public static CommandLifecycle overSsh(Map<Integer, String> hosts) {
@@ -125,7 +126,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Returns a builder for a lifecycle like that of {@link #overSsh}. The builder lets you set the user, port, script path and ssh
+     * Returns a builder for an instance like that of {@link #overSsh}. The builder lets you set the user, port, script path and ssh
      * options, and whether to use {@code sudo}.
      *
      * @param hosts the host of each node id
@@ -137,7 +138,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Returns a builder for a lifecycle with custom commands.
+     * Returns a builder for an instance with custom commands.
      *
      * @param hosts the value of {@code {host}} for each node id
      * @return a builder, on which the status, stop, install, configure and start commands must be set

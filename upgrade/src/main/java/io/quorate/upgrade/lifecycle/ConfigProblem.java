@@ -4,14 +4,14 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.result.Finding;
 
 /**
- * A node setting that a release rejects at startup or ignores.
+ * A node setting that a Kafka release rejects at startup or ignores.
  *
  * @param key the Kafka config key
  * @param value the current value
  * @param reason how the release treats the setting, and the remedy
  */
 public record ConfigProblem(String key, String value, String reason) implements Finding {
-    /** {@return {@code ERROR}, because a config problem fails the {@code CONFIGS} preflight check} */
+    /** {@return {@code ERROR}, because a config problem fails the {@code CONFIGS} check that runs before an upgrade} */
     @Override
     public Level level() {
         return Level.ERROR;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A snapshot of a run's progress.
+ * A snapshot of the progress of a run, which is one execution of an upgrade, a rolling restart or a rollback.
  *
  * @param at the time of the snapshot
  * @param phase the current phase
@@ -30,7 +30,7 @@ public record UpgradeProgress(
         nodes = List.copyOf(nodes);
     }
 
-    /** {@return the number of nodes that have completed their restart in the current pass over the cluster} */
+    /** {@return the number of nodes that have completed their restart in the current rolling restart of the cluster} */
     public int done() {
         return (int)
                 nodes.stream().filter(node -> node.stage() == NodeStage.DONE).count();

@@ -9,7 +9,7 @@ import java.util.Set;
 public enum NodeStage {
     /** The node's restart has not begun. */
     WAITING,
-    /** The node is safe to stop, and the run has recorded in its journal that it will stop the node. */
+    /** The node is safe to stop, and Quorate has recorded in its journal (a log for crash recovery) that it will stop the node. */
     SELECTED,
     /** The process is shutting down. */
     STOPPING,
@@ -21,7 +21,7 @@ public enum NodeStage {
     REJOINING,
     /** The node is back in sync and is regaining partition leadership. */
     LEADERS_RETURNING,
-    /** The node has fully recovered and is monitored for a period before the run continues. */
+    /** The node has fully recovered and is monitored for a period before the rolling restart continues. */
     COOLING_DOWN,
     /** The restart is complete. */
     DONE,
