@@ -164,7 +164,7 @@ public final class Quorate implements AutoCloseable {
         return connector().connect(bootstrapServers, commandConfig);
     }
 
-    /** {@return a connector, to set the call timeout or the clock before connecting} */
+    /** {@return a builder on which you can set the call timeout or the clock before you connect} */
     public static QuorateConnector connector() {
         return new QuorateConnector();
     }
@@ -187,7 +187,7 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Reads the whole cluster once: brokers, topics, partitions, configs, log dirs, the metadata quorum and {@linkplain Claims claims}.
-     * Changes nothing.
+     * Claims are expiring locks that prevent conflicts between tools. Changes nothing.
      *
      * @return the current state; anything that could not be read is reported as a {@link io.quorate.cluster.Gap}, with the cause
      * @throws ClusterObservationException if no broker responds
@@ -202,9 +202,10 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Checks the health of the cluster. Changes nothing. An unreachable cluster is reported as a finding, not as an exception. If this
-     * instance was created by {@code connect}, the finding includes a {@link io.quorate.observe.ConnectionDiagnosis}. A port that does not
-     * respond adds about 4 s to the diagnosis. To set your own thresholds, use {@link #health(HealthPolicy)}.
+     * Checks the health of the cluster. Changes nothing. The result lists each problem as a finding. An unreachable cluster causes a
+     * finding, not an exception. If this instance was created by {@code connect}, the finding includes a
+     * {@link io.quorate.observe.ConnectionDiagnosis}. A port that does not respond adds about 4 s to the diagnosis. To set your own
+     * thresholds, use {@link #health(HealthPolicy)}.
      *
      * @return the status, with every finding and its remedy
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -235,8 +236,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Reads the topology of the cluster: its nodes, roles and racks, and the failures that it tolerates. Changes nothing. To
-     * compare it with a declared topology, use {@link ClusterTopology#difference} with {@link #observe}.
+     * Reads the topology of the cluster: its nodes, roles and racks, and the failures that it tolerates. Changes nothing. To compare the
+     * cluster with a topology that you defined, use {@link ClusterTopology#difference} with {@link #observe}.
      *
      * @return the topology
      * @throws ClusterObservationException if no broker responds
@@ -249,7 +250,7 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Backs up the cluster's metadata: topics, configs, committed offsets, ACLs and quotas, but no records. Changes nothing. Use
-     * {@link #restore} to restore it.
+     * {@link #restore} to apply the backup to a cluster.
      *
      * @return the backup, to be written to a file; anything that could not be read is reported as a {@link io.quorate.cluster.Gap}, with
      *     the cause
@@ -271,7 +272,7 @@ public final class Quorate implements AutoCloseable {
         return (assumeVisible ? restore.assumeAllTopicsVisible() : restore).build();
     }
 
-    /** {@return the API for validating, creating and reconciling declared topics} */
+    /** {@return the API for validating, creating and reconciling the topics that you declare in {@code TopicPolicies}} */
     public TopicReconciler topics() {
         TopicReconciler.Builder topics = TopicReconciler.builder(admin)
                 .callTimeout(callTimeout)
@@ -385,9 +386,9 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return an instance that shares this connection and works under a {@linkplain Claims claim} that you hold} The claim does not block
-     * the operations of the returned instance. Those operations stop if the claim is lost.
-     * @param claim the claim
+     * {@return an instance that shares this connection and is not blocked by the given {@linkplain Claims claim} (an expiring lock)} If you
+     * lose the claim, the operations of the returned instance stop.
+     * @param claim a claim that you hold
      */
     @CheckReturnValue
     public Quorate under(HeldClaim claim) {
@@ -464,7 +465,8 @@ public final class Quorate implements AutoCloseable {
         /**
          * Tells Quorate to assume that the principal may describe every topic. Quorate cannot verify this permission if the principal lacks
          * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. By default, Quorate then refuses operations that
-         * could harm a topic that the principal cannot see. Topics that are known to be hidden are reported regardless of this setting.
+         * could harm a topic that the principal cannot see. If Quorate finds evidence of such a topic, Quorate reports the problem even
+         * with this setting.
          *
          * @return this builder
          */

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBinding;
 
-/** One planned ACL or quota change. It is refused if the state that it was planned from has changed. */
+/**
+ * One planned ACL or quota change. Quorate reads the ACLs and quotas again before it applies the change. If a quota then has neither its
+ * original value nor the new value, Quorate refuses to change that quota.
+ */
 public sealed interface AccessStep {
     /** {@return a human-readable description of the change} */
     String describe();

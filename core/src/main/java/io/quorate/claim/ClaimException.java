@@ -24,7 +24,7 @@ public final class ClaimException extends KafkaOperationException {
         this.gap = gap;
     }
 
-    /** {@return the conflicting claims of other holders; empty if the failure has a different cause} */
+    /** {@return the conflicting claims that other tools or operations hold; empty if the failure has a different cause} */
     public List<Claim> rivals() {
         return rivals;
     }

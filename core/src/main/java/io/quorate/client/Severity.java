@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
-/** The severity of a finding. */
+/** The severity of a problem that {@link ClientAudit} found in the configuration of a Kafka client. */
 public enum Severity {
     /** The client will not start, or will lose data or stall when a broker is lost. */
     ERROR,

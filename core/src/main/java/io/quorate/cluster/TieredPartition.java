@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The progress of a partition's uploads to remote storage (KIP-405). A broker deletes a local segment only after it has been uploaded,
- * regardless of {@code local.retention.ms} and {@code retention.ms}. The broker's disk therefore fills up if uploads fall behind.
+ * The progress of a partition's uploads to remote storage (KIP-405). A broker deletes a local segment only after uploading it, regardless
+ * of {@code local.retention.ms} and {@code retention.ms}. The broker's disk therefore fills up if uploads fall behind.
  *
  * @param partition the partition
  * @param offsets the offsets that delimit the local and remote log

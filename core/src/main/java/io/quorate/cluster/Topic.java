@@ -179,8 +179,8 @@ public final class Topic {
     }
 
     /**
-     * {@return a {@link Gap} if the cluster does not report this topic's replicas, as on Azure Event Hubs} In that case, a replica count or
-     * an ISR size of 0 means that the number is unknown.
+     * {@return why the cluster does not report this topic's replicas, as on Azure Event Hubs; empty if it reports them} If a {@link Gap} is
+     * present, a replica count or an ISR size of 0 means that the number is unknown.
      */
     public Optional<Gap> replicaGap() {
         for (int index = 0; index < partitionCount(); index++) {

@@ -43,7 +43,7 @@ public final class ClusterReadException extends KafkaOperationException {
         return gaps;
     }
 
-    /** {@return the failed read and its cause; the kind of the gap is {@link Gap.Kind#VANISHED} if the topic or group does not exist} */
+    /** {@return the failed read and its cause} If the topic or group does not exist, {@link Gap#kind()} is {@link Gap.Kind#VANISHED}. */
     public Gap gap() {
         return gaps.get(0);
     }

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A root-cause finding and the findings that result from it. For example, one failed broker causes under-replicated partitions and, with
- * combined nodes, a degraded quorum.
+ * A root cause and its effects. For example, one failed broker causes under-replicated partitions and, with combined nodes, a degraded
+ * quorum. The cause and the effects are findings, which are problems that a health check detected.
  *
  * @param finding the root cause
  * @param effects the resulting findings, which clear when the cause is fixed; usually empty

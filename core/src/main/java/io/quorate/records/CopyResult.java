@@ -49,7 +49,7 @@ public final class CopyResult implements OperationResult {
     /**
      * Returns the offsets at which the copy can resume. To resume, pass them to {@link RecordQuery#fromOffsets}. After a failed write,
      * resuming at these offsets may repeat records that were in flight. If a partition could not be read when the copy started, the map
-     * includes that partition only if the query specifies a start offset for that partition.
+     * includes that partition only if the copy's {@code RecordQuery} specifies a start offset for that partition.
      *
      * @return the first unprocessed offset of each source partition. An offset is processed if its record was copied, was filtered out by
      *     the query, or was skipped and reported in {@link #gaps()}
@@ -64,8 +64,8 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
-     * {@return the problems that occurred while copying} The list contains the read failures and the first write failures. It also has an
-     * entry if the target topic might lack the newest value of some keys.
+     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures. If
+     * the newest value of a key might be missing from the target topic, the list also has an entry for that risk.
      */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();

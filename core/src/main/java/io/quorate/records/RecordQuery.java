@@ -113,8 +113,8 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Starts at a separate offset in each partition, for example at {@link ReadResult#nextOffsets()}. A selected partition without a start
-     * offset is an error. An offset for a partition that does not exist is also an error, unless you select partitions explicitly with
+     * Starts each partition at its own offset, for example at {@link ReadResult#nextOffsets()}. A selected partition without a start offset
+     * is an error. An offset for a partition that does not exist is also an error, unless you select partitions explicitly with
      * {@link #partitions}.
      *
      * @param offsets the first offset, by partition
@@ -159,7 +159,7 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Ends before a separate offset in each partition. A selected partition without an end offset is an error.
+     * Sets an exclusive end offset for each partition. A selected partition without an end offset is an error.
      *
      * @param offsets the first offset that is not read, by partition
      * @return the new query

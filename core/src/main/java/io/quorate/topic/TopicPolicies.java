@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * TopicReport report = policies.validate(state);
  * }</pre>
  *
- * <p>Patterns do not apply to a topic that is declared by name. If several patterns match a topic, all apply. A declaration can list the
- * topic names and prefixes that it manages, which are called its {@linkplain Builder#owned owned} names. The declaration's patterns and
- * rules then apply only to topics with those names. A {@linkplain TopicDrift drift} is a difference between a topic and its declaration.
+ * <p>A policy declares the settings of one topic or pattern. Patterns do not apply to a topic that is declared by name. If several patterns
+ * match a topic, all apply. A declaration can list the topic names and prefixes that it manages, which are called its
+ * {@linkplain Builder#owned owned} names. The declaration's patterns and rules then apply only to topics with those names. A
+ * {@linkplain TopicDrift drift} is a difference between a topic and its declaration. A drift is either a violation or only informational.
  * Immutable and thread-safe.
  */
 public final class TopicPolicies {
@@ -99,8 +100,8 @@ public final class TopicPolicies {
     /**
      * Compares the policies with an observed state. Makes no calls to the cluster.
      *
-     * @param state the observed brokers, topics and topic configs. The configs must include the {@link #configKeys}. The observation must
-     *     have requested each of the {@link #topics} by name
+     * @param state the observed brokers, topics and topic configs. The configs must include the {@link #configKeys}. When you read the
+     *     state, pass the {@link #topics} to {@code ClusterObserver.Builder.topicsByName}
      * @return all differences, including anything that could not be read
      */
     public TopicReport validate(ClusterState state) {
@@ -113,9 +114,10 @@ public final class TopicPolicies {
     }
 
     /**
-     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, the result omits rules that
-     * apply to only some of the owned names. If several merged declarations have rules for all topics, validation checks all of those
-     * rules. However, only the first declaration's rules are returned by this method or written to a policy file.
+     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, one declaration may own
+     * only some of the merged names. The result omits that declaration's rules. If several merged declarations have rules for all topics,
+     * validation checks all of those rules. However, only the first declaration's rules are returned by this method or written to a policy
+     * file.
      */
     public TopicRules rules() {
         return scopes.stream()
@@ -169,7 +171,7 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy that reports a violation for each existing topic that has an owned name but is not declared.
+     * Returns a copy that reports a violation for each undeclared topic that exists and matches an owned name or prefix.
      *
      * @param names the topic names and prefixes that the copy owns. If these policies already have owned names, this argument is ignored
      * @return policies with the same rules and cluster id
@@ -193,11 +195,10 @@ public final class TopicPolicies {
      *
      * <p>The check still fails if a topic is missing, unreachable or recreated, or if access to it is denied. The check fails if a topic
      * has fewer replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy. The check fails if a
-     * topic's {@code cleanup.policy} includes {@code compact} although the declared value omits {@code compact}, or includes {@code delete}
-     * although the declared value omits {@code delete}. The check also fails for broken co-partitioning, a misspelled config key, and any
-     * broken rule except the rules for names and partition counts. Everything else is a warning, even for an
-     * {@linkplain TopicPolicy#isExact() exact} policy. For example, too few partitions and a lower {@code max.message.bytes} are only
-     * warnings.
+     * topic's {@code cleanup.policy} contains a value ({@code compact} or {@code delete}) that the declared {@code cleanup.policy} lacks.
+     * The check also fails for broken co-partitioning, a misspelled config key, and any broken rule except the rules for names and
+     * partition counts. Everything else is a warning, even for an {@linkplain TopicPolicy#isExact() exact} policy, which forbids undeclared
+     * config overrides. For example, too few partitions and a lower {@code max.message.bytes} are only warnings.
      *
      * <p>This option does not affect reports or plans, and is not written to a policy file. A {@link #merge} keeps the option only if every
      * merged declaration has it.
@@ -211,9 +212,9 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy whose rules apply only to topics that are declared by name, match a pattern, or have an owned name. A check then skips
-     * the topics of other teams, because a drift in those topics is never {@linkplain #isHarmful harmful}. This restriction is not written
-     * to a policy file, and is lost in a {@link #merge}.
+     * Returns a copy whose rules apply only to topics that are declared by name, match a pattern, or match an owned name or prefix.
+     * Validation then skips the topics of other teams, because a drift in those topics is never {@linkplain #isHarmful harmful}. This
+     * restriction is not written to a policy file, and is lost in a {@link #merge}.
      *
      * @return the restricted copy. {@code TopicReconciler.require} applies this restriction automatically
      */
@@ -307,14 +308,15 @@ public final class TopicPolicies {
      * Returns whether a drift would harm an application that relies on these policies. A drift is harmful if the cluster provides less than
      * declared: a topic is missing, or has fewer partitions, fewer replicas or a shorter retention. A drift is harmless if the cluster
      * provides more than declared, a tuning config differs, or the principal may not read the configs. A broken rule is harmful only if the
-     * topic is declared by name, matches a pattern, or has an owned name.
+     * topic is declared by name, matches a pattern, or matches an owned name or prefix.
      *
      * <p>A different retention is harmless if the topic is declared with {@code cleanup.policy=compact}. Different compaction settings are
-     * harmless if it is declared with {@code cleanup.policy=delete}. However, if the topic has an {@linkplain TopicPolicy#isExact() exact}
-     * policy, every violation is harmful, including those that are described above as harmless. A contradiction between patterns is always
-     * harmless. {@link #failingIfUnsafe()} makes fewer drifts count as harmful, even for an exact policy.
+     * harmless if it is declared with {@code cleanup.policy=delete}. An {@linkplain TopicPolicy#isExact() exact} policy forbids undeclared
+     * config overrides. If the topic has such a policy, every violation is harmful, including those that are described above as harmless. A
+     * contradiction between patterns is always harmless. {@link #failingIfUnsafe()} makes fewer drifts count as harmful, even for an exact
+     * policy.
      *
-     * @param drift a drift from a report of these policies
+     * @param drift a drift that {@link #validate} reported for these policies
      * @return {@code true} if the application should not start
      */
     public boolean isHarmful(TopicDrift drift) {
@@ -334,8 +336,8 @@ public final class TopicPolicies {
      * Returns whether validation needs to describe a topic. Other topics are skipped, which saves time and requires fewer ACLs.
      *
      * @param topic the topic name
-     * @return {@code true} if the topic has an owned name, if a policy or a rule applies to it, or if its name differs from a declared name
-     *     only in '.' and '_'
+     * @return {@code true} if the topic matches an owned name or prefix, if a policy or a rule applies to it, or if its name differs from a
+     *     declared name only in '.' and '_'
      */
     public boolean concerns(String topic) {
         return foldedNames.contains(TopicNames.folded(topic))
@@ -407,8 +409,8 @@ public final class TopicPolicies {
         }
 
         /**
-         * Reports a violation for each topic that has an owned name but is not declared. By default, such a topic is reported for
-         * information only.
+         * Reports a violation for each undeclared topic that matches a name or prefix from {@link #owned}. By default, such a topic is
+         * reported for information only.
          *
          * @return this builder
          */

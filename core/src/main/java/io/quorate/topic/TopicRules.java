@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules for every topic of a cluster, including undeclared topics. Replication rules also apply to Kafka's internal topics; rules for
- * names and partition counts do not.
+ * Rules for every topic of a cluster, including topics that you have not declared in a {@link TopicPolicy}. Replication rules also apply to
+ * Kafka's internal topics; rules for names and partition counts do not.
  *
  * <p>Immutable and thread-safe.
  */
@@ -61,8 +61,8 @@ public final class TopicRules {
     }
 
     /**
-     * {@return the lowest allowed {@code min.insync.replicas}, or empty if unrestricted} If this rule is set, a topic's value must also be
-     * below its replication factor.
+     * {@return the lowest allowed {@code min.insync.replicas}, or empty if unrestricted} If this rule is set, a topic's min ISR must also
+     * be below its replication factor.
      */
     public OptionalInt minInSyncReplicas() {
         return minInSyncReplicas == 0 ? OptionalInt.empty() : OptionalInt.of(minInSyncReplicas);
@@ -142,8 +142,8 @@ public final class TopicRules {
         }
 
         /**
-         * Sets the lowest allowed {@code min.insync.replicas}. A topic's value must also be below its replication factor. By default, there
-         * is no restriction.
+         * Sets the lowest allowed {@code min.insync.replicas}. A topic's min ISR must also be below its replication factor. By default,
+         * there is no restriction.
          *
          * @param replicas the number of replicas; at least 1
          * @return this builder

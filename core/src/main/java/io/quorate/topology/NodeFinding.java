@@ -4,7 +4,7 @@ package io.quorate.topology;
 import io.quorate.internal.text.Text;
 import java.util.List;
 
-/** A risk that concerns the nodes of a topology, their addresses or their properties. */
+/** A risk in a topology, which is the layout of a cluster. The risk concerns the nodes, their addresses or their properties. */
 public sealed interface NodeFinding extends TopologyFinding
         permits NodeFinding.RackMissing,
                 NodeFinding.EphemeralStorage,
@@ -68,7 +68,7 @@ public sealed interface NodeFinding extends TopologyFinding
     }
 
     /**
-     * A listener outside the internal network is not encrypted.
+     * A listener outside the internal network is not encrypted. The internal network is the one in which the nodes reach each other.
      *
      * @param listener its name
      * @param network the network

@@ -3,7 +3,7 @@ package io.quorate.topology;
 
 import io.quorate.result.Finding;
 
-/** A risk in a valid topology, as reported by {@link ClusterTopology#check()}. */
+/** A risk in a valid topology, which is the layout of a cluster's nodes, racks and listeners. See {@link ClusterTopology#check()}. */
 public sealed interface TopologyFinding extends Finding permits QuorumFinding, DurabilityFinding, NodeFinding {
     /** The severity of a finding, from most to least severe. */
     enum Severity {
@@ -25,7 +25,7 @@ public sealed interface TopologyFinding extends Finding permits QuorumFinding, D
     @Override
     String remedy();
 
-    /** {@return the level with the same name as the severity} */
+    /** {@return the {@code Level} constant that has the same name as {@link #severity()}} */
     @Override
     default Level level() {
         return Level.valueOf(severity().name());

@@ -6,7 +6,7 @@ import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 
 /**
- * The result of applying one {@link AccessStep}.
+ * The result of applying one {@link AccessStep}, which is a planned ACL or quota change.
  *
  * @param step the step
  * @param outcome the outcome

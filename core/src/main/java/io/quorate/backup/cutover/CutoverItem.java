@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The result of checking one {@link CutoverRule}. */
+/** The result of checking one {@link CutoverRule}, a precondition for switching clients to a mirror cluster (a cutover). */
 public sealed interface CutoverItem extends Finding {
     /** {@return the rule} */
     CutoverRule rule();
@@ -14,7 +14,7 @@ public sealed interface CutoverItem extends Finding {
     /** {@return the violations and read failures; empty if and only if the rule passed} */
     List<CutoverFinding> findings();
 
-    /** {@return whether this item permits the cutover: the rule passed, or was accepted as unverifiable} */
+    /** {@return whether this item permits the cutover: the rule passed, or the caller accepted that it could not be verified} */
     boolean isGreen();
 
     /** {@return human-readable text: a summary line, and a line for each finding} */
@@ -50,7 +50,7 @@ public sealed interface CutoverItem extends Finding {
      * The rule passed.
      *
      * @param rule the rule
-     * @param seen the supporting observation
+     * @param seen a description of what the check observed
      */
     record Passed(CutoverRule rule, String seen) implements CutoverItem {
         @Override

@@ -2,7 +2,7 @@
 package io.quorate.backup.cutover;
 
 /**
- * The preconditions for switching clients to the target cluster, in the order in which they are checked.
+ * The preconditions for switching clients from a source cluster to its mirror (the target), in the order in which they are checked.
  *
  * <p>Later releases may add constants.
  */

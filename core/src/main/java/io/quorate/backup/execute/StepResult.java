@@ -6,7 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 
-/** The result of one step of a restore. */
+/** The result of one step of restoring a metadata backup to a cluster. */
 public sealed interface StepResult extends OperationResult {
     /** {@return the planned step} */
     RestoreStep step();
@@ -59,7 +59,7 @@ public sealed interface StepResult extends OperationResult {
     }
 
     /**
-     * The step was not attempted, because the plan was stale or the brokers rejected another step during validation.
+     * The step was not attempted. Either the plan no longer matched the cluster, or the brokers rejected another step during validation.
      *
      * @param step the step
      */

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The steps of a restore, including any refused steps and the reasons for refusing them. Nothing has been changed yet.
+ * The steps that restore a metadata backup, including any refused steps and the reasons for refusing them. Nothing has been changed yet.
  *
  * @param backup the backup to restore
  * @param targetId the id of the target cluster
@@ -41,7 +41,7 @@ public record RestorePlan(
     }
 
     /**
-     * Returns the steps with the given outcome.
+     * Returns the steps with the given planned outcome, such as {@code CREATE} or {@code REFUSED}.
      *
      * @param outcome the outcome to select
      * @return the steps in order

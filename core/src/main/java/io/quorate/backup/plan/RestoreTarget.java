@@ -11,13 +11,13 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal, public only for another package of Quorate: the current state of the target cluster of a restore.
+ * Internal snapshot of the target cluster, to which a backup is restored. It is public only because another Quorate package uses it.
  *
  * @param state the target's brokers and topics, with the effective value of each topic config that the backup contains
  * @param cluster a current backup of the target
  * @param logs the offset ranges of the partitions in which the backup's groups have committed offsets
- * @param byTime the first offset at or after each requested timestamp, or -1 if all records are older. The map is filled only if offsets
- *     are restored by timestamp
+ * @param byTime the first offset at or after each record timestamp in the backup, or -1 if all records are older. The map is filled only if
+ *     offsets are restored by timestamp
  */
 public record RestoreTarget(
         ClusterState state,

@@ -5,9 +5,9 @@ package io.quorate.health.group;
  * Whether a consumer group keeps up, judged by consecutive polls of the health monitor. The status needs no lag threshold, which would
  * differ for every group.
  *
- * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. Once the monitor has observed a
- * commit from a group that has no members, it reports the group as stopped or stalled only when the next commit is overdue. If the monitor
- * has seen only one commit without members, the next commit is overdue after 30 polls. Otherwise, the next commit is overdue after twice
+ * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. Such a group commits while it has
+ * no members. If the monitor has seen such a commit, it reports the group as stopped or stalled only when the next commit is overdue. If
+ * the monitor has seen only one such commit, the next commit is overdue after 30 polls. Otherwise, the next commit is overdue after twice
  * the longest observed interval between commits, or after 10 polls if that is longer. Only polls at which the group has lag are counted. An
  * offset reset that moves the offsets forward is treated as a commit from a group without members, because the monitor cannot distinguish
  * the two.
@@ -20,8 +20,8 @@ public enum GroupStatus {
     /** The group has members, but its committed offset is not advancing on a partition with lag. */
     STALLED,
     /**
-     * The group has lag and no members. A group that is known to commit without members gets this status only when its next commit is
-     * overdue.
+     * The group has lag and no members. If the monitor has seen the group commit while it had no members, the group gets this status only
+     * when its next commit is overdue.
      */
     STOPPED,
     /** The group's committed offset moved backwards, and the group has not caught up since. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The result of one run of the probe.
+ * The result of one run of a {@link BrokerProbe}, which writes a record to each broker and reads the record back.
  *
  * @param at the start time of the run
  * @param answers a result for each online broker, in order of node id; empty if the probe could not start

@@ -3,7 +3,7 @@ package io.quorate.health.probe;
 
 import io.quorate.error.KafkaOperationException;
 
-/** Thrown if the topic that a {@link BrokerProbe} writes to could not be created. */
+/** Thrown if a {@link BrokerProbe} could not create its topic. The probe tests each broker by writing a record to that topic. */
 public final class ProbeTopicException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Adds or removes replicas for {@link io.quorate.topic.Mode#REASSIGN}. {@code io.quorate:quorate-reassignment} provides the implementation,
- * which {@link TopicReconciler} finds with {@link java.util.ServiceLoader}; there is no need to write another. Implementations must be
- * thread-safe.
+ * Changes replication factors when topics are reconciled with {@link io.quorate.topic.Mode#REASSIGN}.
+ * {@code io.quorate:quorate-reassignment} provides the implementation, which {@link TopicReconciler} finds with
+ * {@link java.util.ServiceLoader}; there is no need to write another. Implementations must be thread-safe.
  */
 public interface TopicReassigner {
     /**
@@ -49,7 +49,7 @@ public interface TopicReassigner {
      * Like {@link #start(Request)}, for a cluster that may use {@link Claims}. Claims are expiring locks on cluster operations.
      *
      * @param request the requested changes
-     * @param claims the API through which the locks are acquired; the default implementation ignores it
+     * @param claims the API through which the locks are acquired; this default method ignores the argument
      * @return the running reassignment
      */
     default TopicReassignment start(Request request, Claims claims) {

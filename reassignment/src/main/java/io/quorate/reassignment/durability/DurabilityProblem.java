@@ -13,7 +13,10 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
-/** A condition that currently prevents Quorate from making a cluster durable. A plan with a problem is not run. */
+/**
+ * A condition that currently prevents Quorate from applying a {@link DurabilityPolicy}. That policy states a cluster's target replication
+ * factor, min ISR and number of controllers. If a plan has a problem, Quorate does not run the plan.
+ */
 public sealed interface DurabilityProblem extends Finding {
     /** {@return what was found, as a sentence} */
     String describe();
@@ -139,8 +142,9 @@ public sealed interface DurabilityProblem extends Finding {
      * A partition has no leader, so it cannot be copied.
      *
      * @param partition the partition
-     * @param candidates the brokers that could lead the partition. One of these brokers must come back. They are the eligible leader
-     *     replicas (ELR). If the ELR is empty, the last known ELR is used. If both are empty, the ISR is used
+     * @param candidates the brokers that could lead the partition. One of these brokers must come back. They are the replicas in the ISR
+     *     and the eligible leader replicas (ELR). If both sets are empty, the last known ELR is used. If these rules select no replica, all
+     *     replicas are candidates
      */
     record OfflinePartition(TopicPartition partition, List<Integer> candidates) implements DurabilityProblem {
         /** Copies the ids. */

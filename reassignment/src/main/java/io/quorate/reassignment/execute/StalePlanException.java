@@ -7,7 +7,7 @@ import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Thrown when a plan is no longer valid, because the cluster has changed since the plan was made. */
+/** Thrown when a {@code ReassignmentPlan} or {@code DurabilityPlan} is no longer valid, because the cluster changed after planning. */
 public final class StalePlanException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * An in-memory journal. If the process crashes, the record of the original replica assignments and throttle configs is lost. Use this
- * journal for tests and for runs that an operator supervises.
+ * A journal that keeps the state of reassignments in memory. If the process crashes, the record of the original replica assignments and
+ * throttle configs is lost. Use this journal for tests and for reassignments that an operator supervises.
  *
  * <p>Thread-safe. Opening a cluster's journal while it is already open throws {@link JournalOwnershipException}.
  */

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Internal, public only for another package of Quorate: derives an id from a plan's content. The same plan always has the same id, so a
- * restarted run can look up its journal records.
+ * Internal class that derives an id from the content of a reassignment plan. It is public only because another Quorate package uses it. The
+ * same plan always has the same id, so a restarted process can find the saved progress of the reassignment.
  */
 public final class PlanId {
     /** 128 bits: nobody makes enough plans to see two of the same name. */
@@ -30,7 +30,7 @@ public final class PlanId {
      *
      * @param plan the plan
      * @return 32 hexadecimal digits that depend on the cluster id, the topic ids, the original and target replicas of each move, and the
-     *     target log dirs. The id of a plan without moves depends on its goal instead
+     *     target log dirs. If the plan has no moves, the id depends on the cluster id and on the goal that you requested
      */
     public static String of(ReassignmentPlan plan) {
         Map<String, Uuid> topicIds = new HashMap<>();

@@ -4,8 +4,8 @@ package io.quorate.reassignment.journal;
 import java.util.List;
 
 /**
- * Stores the state of a reassignment run, so that the run can be resumed after its process has died. One process at a time owns the journal
- * of a cluster.
+ * Stores the state of a run, which is the execution of a reassignment plan. If the process dies, the run can resume from that state. One
+ * process at a time owns the journal of a cluster.
  *
  * <p>The built-in journals are {@link MemoryJournal}, {@link FileJournal} and {@link TopicJournal}. Your own implementation must follow the
  * contract of each method. Thread-safe.
@@ -24,8 +24,8 @@ public interface ReassignmentJournal {
     JournalSession open(String clusterId, String planId);
 
     /**
-     * Lists a cluster's plans that have not ended, or that still have throttles or cordons to restore. For these plans,
-     * {@link JournalState#isSettled()} is false. This method does not take ownership of the journal.
+     * Lists a cluster's plans that have not ended, or whose changes to throttles or {@code cordoned.log.dirs} must still be reverted. For
+     * these plans, {@link JournalState#isSettled()} is false. This method does not take ownership of the journal.
      *
      * @param clusterId the cluster
      * @return the plan ids, oldest first

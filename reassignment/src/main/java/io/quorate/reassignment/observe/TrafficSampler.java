@@ -74,8 +74,9 @@ public final class TrafficSampler {
      * Polls the cluster up to 61 times over the given duration, and returns the mean rates. Changes nothing. Blocks for the duration, or
      * longer if brokers are slow to respond.
      *
-     * <p>If an {@code Admin} call fails or is denied, sampling continues, and {@link TrafficRates#limitations()} names the call. A
-     * partition that could not be measured has no entry, so a {@code bytesIn} of 0 always means that the partition received nothing.
+     * <p>If an {@code Admin} call fails or is denied, sampling continues, and {@link TrafficRates#limitations()} names the call. If a
+     * partition could not be measured, the result omits it. A produce rate ({@code bytesIn}) of 0 therefore always means that the partition
+     * received nothing.
      *
      * @param duration how long to sample. It should span several commits of every consumer group; a minute suits Kafka's defaults
      * @return the rates of the partitions that exist at the end of the sample

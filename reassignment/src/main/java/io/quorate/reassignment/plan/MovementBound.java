@@ -4,20 +4,21 @@ package io.quorate.reassignment.plan;
 import java.util.List;
 
 /**
- * The number of replicas and bytes that a plan moves, with a lower bound for each. No plan that achieves the same balance can move less
- * than the lower bound. The bound is not always attainable, so even an optimal plan may exceed it.
+ * The number of replicas and bytes that a reassignment plan moves, with a lower bound for each. No plan that achieves the same balance can
+ * move less than the lower bound. The bound is not always attainable, so even an optimal plan may exceed it.
  *
- * <p>The request's {@link PlacementStrategy} defines what "the same balance" means. By default, another plan achieves the same balance if
- * it spreads replicas over the brokers as evenly as this plan does. This must hold for each topic, and for all topics together. The lower
- * bound on bytes applies only to plans that also distribute disk usage as evenly as this plan does. With
- * {@link PlacementStrategy#TOTALS_ONLY}, only each broker's total over all topics is compared. If the request uses that strategy to balance
- * replica counts rather than bytes, the number of moves equals the lower bound, unless the plan has a warning that says otherwise.
+ * <p>The {@link PlacementStrategy} that you requested defines what "the same balance" means. By default, another plan achieves the same
+ * balance if it spreads replicas over the brokers as evenly as this plan does. This must hold for each topic, and for all topics together.
+ * The lower bound on bytes applies only to plans that also distribute disk usage as evenly as this plan does. With
+ * {@link PlacementStrategy#TOTALS_ONLY}, only each broker's total over all topics is compared. That strategy can balance replica counts or
+ * bytes. If it balances replica counts, the number of moves normally equals the lower bound. If such a plan exceeds the bound, the plan has
+ * a warning.
  *
  * @param moves the number of replicas that are copied to another broker. With {@link ReassignmentGoal.EvenLogDirs}, this is the number of
  *     replicas that are copied to another log dir. A change of replica order is not counted
- * @param movesLowerBound a lower bound on the replicas moved by any plan with the same rules and balance
+ * @param movesLowerBound a lower bound on the replicas moved by any plan with the same constraints and balance
  * @param bytes the bytes of the replicas that are copied, as far as sizes are known
- * @param bytesLowerBound a lower bound on the bytes moved by any plan with the same rules and balance, or 0 if no bound was computed
+ * @param bytesLowerBound a lower bound on the bytes moved by any plan with the same constraints and balance, or 0 if no bound was computed
  * @param proof where the bound comes from
  * @param cut the brokers that the proof refers to, in ascending order; may be empty
  */
@@ -32,9 +33,9 @@ public record MovementBound(
         /** Brokers hold less than the balance requires: the deficit must move to them. */
         UNDERFLOW,
         /**
-         * The bound adds up the brokers' surplus or missing replicas separately for each rack or topic. If the {@link RackRule} determines
-         * each rack's replica count, the replicas are counted per rack. If the plan spreads each topic over the brokers, the replicas are
-         * counted per topic.
+         * The bound is a sum over racks or topics. The planner counts the replicas that brokers must gain or lose to become balanced. If
+         * the {@link RackRule} determines each rack's replica count, the planner counts per rack. If the plan spreads each topic over the
+         * brokers, the planner counts per topic.
          */
         POOLS,
         /** Replica placement was solved as a network flow problem. The bound is the exact optimum, as the dual solution proves. */

@@ -2,7 +2,8 @@
 package io.quorate.reassignment.progress;
 
 /**
- * The progress of one step of a {@link io.quorate.reassignment.durability.DurabilityPlan}.
+ * The progress of one step of a {@link io.quorate.reassignment.durability.DurabilityPlan}. Such a plan gives a cluster the required
+ * replication factor, min ISR and number of controllers.
  *
  * @param done the number of completed parts of the step. A part is a partition or a node
  * @param total the total number of parts

@@ -9,7 +9,7 @@ public enum BackEnd {
     /** Nodes run as child processes of this JVM. This back end supports every release and every fault, and needs no Docker. */
     PROCESSES,
     /**
-     * Nodes run as containers of the official image on one network. They are started by Testcontainers, which must be on the class path
+     * Nodes run as containers of the official image on one network. Testcontainers starts them, and must be on the class path
      * ({@code org.testcontainers:testcontainers}, 2.0 or later). Nodes can be stopped, killed, paused and restarted. Network, disk and
      * clock faults, security, and old or mixed releases require {@link #PROCESSES}. If the JVM is killed, Testcontainers' Ryuk removes the
      * containers, unless Ryuk is disabled.

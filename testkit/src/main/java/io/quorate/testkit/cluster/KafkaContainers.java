@@ -9,7 +9,7 @@ import org.testcontainers.kafka.ConfluentKafkaContainer;
 import org.testcontainers.kafka.KafkaContainer;
 
 /**
- * Turns Kafka containers that you started with Testcontainers into a {@link TestCluster}.
+ * Turns Kafka containers that you started with Testcontainers into a {@link TestCluster}, the testkit's API for a running cluster.
  *
  * <pre>{@code
  * try (TestCluster cluster = KafkaContainers.connect(kafka); Faults faults = Faults.on(cluster)) {

@@ -63,7 +63,7 @@ public final class LinkFaults {
     /**
      * Selects connections by the side that opens them. The default is both sides.
      *
-     * @param newDirection the direction, relative to the target node
+     * @param newDirection the direction, as seen from the node that you passed to {@code Faults.links}
      * @return this
      */
     public LinkFaults direction(Direction newDirection) {

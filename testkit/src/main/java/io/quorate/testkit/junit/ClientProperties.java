@@ -7,7 +7,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Sets properties of an injected producer or consumer, as in {@code @ClientProperties("linger.ms=5") Producer<..> p}. */
+/** Configures a producer or consumer that JUnit injects, as in {@code @ClientProperties("linger.ms=5") Producer<..> p}. */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented

@@ -4,17 +4,17 @@ package io.quorate.testkit.load;
 import java.util.List;
 
 /**
- * The result of {@link Workload#judgePassage}. That method verifies that an application, such as a Kafka Streams application, copied the
- * workload's records from an input topic to an output topic.
+ * The result of {@link Workload#judgePassage}. That method verifies that an application, such as a Kafka Streams application, copied
+ * records from an input topic to an output topic. The records come from a workload, which is a set of test producers and consumers.
  *
  * @param acknowledged the number of workload records acknowledged in the input topic
  * @param read the number of records read from the output topic
  * @param foreign the number of valid records in the output that belong to another workload
  * @param unverified the number of acknowledged records that were not found in the output but are not known to be lost. The application may
  *     not have copied them yet, or the output topic may not have been read to its end
- * @param faults the anomaly counts. An acknowledged record is lost if it is missing from the output although the application committed the
- *     record's offset in the input topic. A record is reordered if it follows a record that the same producer sent later. The two records
- *     must have the same input partition and the same output partition
+ * @param faults the counts of anomalies, such as lost or duplicated records. An acknowledged record is lost if it is missing from the
+ *     output although the application committed the record's offset in the input topic. A record is reordered if it follows a record that
+ *     the same producer sent later. The two records must have the same input partition and the same output partition
  * @param anomalies the first anomalies of each kind
  * @param incompleteBecause the reasons why verification was incomplete, or an empty list. If verification was incomplete, a count of zero
  *     does not prove that there was no anomaly

@@ -7,7 +7,8 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The results of one phase of a workload. A phase lasts from one call of {@link Workload#mark(String)} to the next.
+ * The results of one phase of a workload, which is a set of test producers and consumers. A phase lasts from one call of
+ * {@link Workload#mark(String)} to the next.
  *
  * <p>If a period without acknowledgements spans several phases, this report includes only the part within this phase.
  * {@link WorkloadReport#longestTimeWithoutAck()} measures the whole period.

@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link CommandLifecycle} that calls the script {@code quorate-node} through OpenSSH's {@code ssh}, which must be on the
- * {@code PATH}. The {@code ssh} command runs with {@code BatchMode=yes} and never prompts. Therefore the private key must be usable without
- * a passphrase or through an agent, and the host keys must be known. Every call opens a new ssh connection, unless you set
- * {@code ControlMaster}, {@code ControlPath} and {@code ControlPersist}.
+ * Builds a {@link CommandLifecycle}, which stops, updates and starts Kafka nodes. It calls the script {@code quorate-node} through
+ * OpenSSH's {@code ssh}, which must be on the {@code PATH}. The {@code ssh} command runs with {@code BatchMode=yes} and never prompts.
+ * Therefore the private key must be usable without a passphrase or through an agent, and the host keys must be known. Every call opens a
+ * new ssh connection, unless you set {@code ControlMaster}, {@code ControlPath} and {@code ControlPersist}.
  *
  * <p>Not thread-safe.
  */
@@ -136,7 +136,7 @@ public final class SshLifecycleBuilder {
         return this;
     }
 
-    /** {@return the lifecycle; no command has been run} */
+    /** {@return the new {@code CommandLifecycle}} This method runs no command. */
     public CommandLifecycle build() {
         CommandLifecycleBuilder builder = CommandLifecycle.builder(hosts)
                 .standardScript()

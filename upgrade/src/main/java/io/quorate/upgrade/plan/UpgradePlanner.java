@@ -42,7 +42,7 @@ public final class UpgradePlanner {
     }
 
     /**
-     * Returns a planner that uses the built-in release table.
+     * Returns a planner that uses the built-in table of Kafka releases, which lists their metadata versions and known issues.
      *
      * @param request the upgrade or restart request
      * @return the planner

@@ -17,11 +17,11 @@ public final class UpgradeRunReport {
     }
 
     /**
-     * Returns the report of a run.
+     * Returns the report of one upgrade.
      *
      * @param plan the plan that was executed
-     * @param results the result of each part of the upgrade, in this order: the rolling restarts, the finalization, the rollback. At least
-     *     one result is required
+     * @param results the result of each part of the upgrade, in this order: the rolling restarts, the finalization of the new version, the
+     *     rollback. At least one result is required
      * @return the report
      * @throws IllegalArgumentException if there is no result
      */

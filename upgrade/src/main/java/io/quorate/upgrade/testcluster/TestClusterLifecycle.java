@@ -50,8 +50,8 @@ import java.util.stream.Stream;
  * planned.
  *
  * <p>Use the same instance for all upgrade runs on a cluster, because the instance keeps state in memory. That state consists of the node
- * settings that are saved for a rollback, and the {@linkplain Fence fencing tokens} that lock out a superseded run. This class is
- * thread-safe.
+ * settings that are saved for a rollback, and the {@linkplain Fence fencing tokens} that lock out an upgrade coordinator after another one
+ * has taken over. This class is thread-safe.
  */
 public final class TestClusterLifecycle implements BrokerLifecycle {
     private static final Pattern SNAPSHOT = Pattern.compile("(\\d{20})-\\d{10}\\.checkpoint");
@@ -63,7 +63,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
     private final Map<String, Map<String, String>> kept = new ConcurrentHashMap<>();
 
     /**
-     * Creates a lifecycle.
+     * Creates an instance that controls the nodes of the given cluster.
      *
      * @param cluster a cluster whose nodes are child processes of this JVM
      */
@@ -171,7 +171,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Returns empty, because this lifecycle supports migration from ZooKeeper to KRaft. Before the migration, add the controllers with
+     * Returns empty, because this class supports migration from ZooKeeper to KRaft. Before the migration, add the controllers with
      * {@link TestCluster#placeNode}, so that their ports are known.
      */
     @Override

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param from the first affected release
  * @param to the last affected release
- * @param era the affected metadata mode; empty if both are affected
+ * @param era the affected metadata mode, ZooKeeper or KRaft; empty if both are affected
  * @param severity the impact on an upgrade
  * @param id the issue id, for example {@code KAFKA-15353}
  * @param instead the first release with the fix
@@ -32,7 +32,7 @@ public record KnownIssue(
      *
      * @param from the first affected release
      * @param to the last affected release
-     * @param era the affected metadata mode; empty if both are affected
+     * @param era the affected metadata mode, ZooKeeper or KRaft; empty if both are affected
      * @param severity the impact on an upgrade
      * @param id the issue id
      * @param instead the first release with the fix

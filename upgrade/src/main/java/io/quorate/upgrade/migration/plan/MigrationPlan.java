@@ -20,11 +20,11 @@ import java.util.function.UnaryOperator;
 
 /**
  * The plan for migrating a cluster from ZooKeeper to KRaft, and for rolling back before finalization. Immutable; planning changes nothing.
- * Each step is chosen from the observed state, so the same plan is valid in any phase.
+ * Quorate observes the cluster again to choose each step. The plan therefore stays valid as the migration moves through its phases.
  *
  * @param survey the observed state of the cluster
  * @param request the new controllers and the migration settings
- * @param preflight the results of the preflight checks
+ * @param preflight the results of the checks that must pass before the migration starts
  */
 public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, PreflightReport preflight)
         implements Plan {

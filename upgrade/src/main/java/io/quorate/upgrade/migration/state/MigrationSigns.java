@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The state that each node reports about itself during a migration. Each node is queried separately, because brokers can describe the
- * cluster differently during a migration.
+ * The state that each node reports about itself during a migration from ZooKeeper to KRaft. Each node is queried separately, because
+ * brokers can describe the cluster differently during a migration.
  *
- * @param brokers the mode of each broker that responded
+ * @param brokers the mode of each broker that responded. The mode says whether the broker gets its metadata from ZooKeeper or KRaft
  * @param controllers each controller that responded, and whether it runs with {@code zookeeper.metadata.migration.enable}
  * @param state {@code ZkMigrationState} of the active controller, if JMX is available: 1 means dual write, 2 means waiting for the
  *     migration to start, and 3 means finalized
