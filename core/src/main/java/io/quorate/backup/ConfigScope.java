@@ -5,7 +5,7 @@ import io.quorate.internal.ClientFeature;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The resource types that have dynamic configs.
+ * The resource types that have dynamic configs. A backup of a cluster's metadata groups the configs by these types.
  *
  * <p>Later releases may add constants.
  */

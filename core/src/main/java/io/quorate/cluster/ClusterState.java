@@ -17,9 +17,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a cluster: brokers, topics, configs, log dirs and the metadata quorum. Each section is an {@link Observed}, which says
- * whether it was read completely, partly or not at all, so an empty list is never ambiguous. A {@link Gap} describes each part that could
- * not be read.
+ * A snapshot of a cluster: brokers, topics, configs, log dirs and the metadata quorum. Each of these is called a section. A section is an
+ * {@link Observed}, which says whether it was read completely, partly or not at all, so an empty list is never ambiguous. A {@link Gap}
+ * describes each part that could not be read.
  *
  * <pre>{@code
  * ClusterState now = quorate.observe();
@@ -140,10 +140,9 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the topic defaults that are set in the brokers' properties files. A default is included even if a dynamic config overrides
-     * it. These defaults are not part of {@link #toJson()}.
-     *
-     * @return the configs by node id. If a broker is missing, the gaps of {@link #brokerConfigs()} give the reason
+     * {@return the topic defaults that are set in the brokers' properties files, by node id} A default is included even if a dynamic config
+     * overrides it. These defaults are not part of {@link #toJson()}. If a broker is missing, the gaps of {@link #brokerConfigs()} give the
+     * reason.
      */
     public Map<Integer, ConfigSet> staticLogDefaults() {
         return staticLogDefaults;

@@ -75,10 +75,8 @@ public record MetadataQuorum(
     }
 
     /**
-     * Returns the running controllers whose metadata directory was replaced. These controllers cannot vote, because their voter entries
-     * still refer to the old directories.
-     *
-     * @return the controllers, sorted by node id; usually empty
+     * {@return the running controllers whose metadata directory was replaced, sorted by node id} The list is usually empty. These
+     * controllers cannot vote, because their voter entries still refer to the old directories.
      */
     public List<ReplacedVoter> replacedVoters() {
         return voters.stream()

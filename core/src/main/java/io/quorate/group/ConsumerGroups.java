@@ -37,9 +37,9 @@ import org.apache.kafka.clients.admin.Admin;
  * <ol>
  *   <li>Committed offsets are read before log end offsets; otherwise a busy group would appear to be ahead of its log.
  *   <li>Each request covers at most 200 groups or 1000 partitions, and has its own timeout.
- *   <li>A failed request is reported as a {@link io.quorate.cluster.Gap}, never as an empty group or a lag of 0. If a group reads a topic
- *       but has no committed offset for one of its partitions, the lag of that partition is {@link PartitionLag.NoCommit}, because the
- *       group's starting offset is unknown.
+ *   <li>A failed request is reported as a {@link io.quorate.cluster.Gap} (a description of missing data), never as an empty group or a lag
+ *       of 0. If a group reads a topic but has no committed offset for one of its partitions, the lag of that partition is
+ *       {@link PartitionLag.NoCommit}, because the group's starting offset is unknown.
  *   <li>Kafka omits the groups that the principal is not authorized to describe. It also omits committed offsets in topics that the
  *       principal is not authorized to describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap. However, this
  *       class cannot detect the omission if one ACL allows all names and a DENY ACL hides individual groups or topics.
@@ -77,20 +77,18 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Returns a reader with default settings.
+     * {@return a reader with default settings}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the reader
      */
     public static ConsumerGroups using(Admin admin) {
         return builder(admin).build();
     }
 
     /**
-     * Returns a builder.
+     * {@return a builder}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the builder
      */
     public static Builder builder(Admin admin) {
         return new Builder(admin);
@@ -127,7 +125,7 @@ public final class ConsumerGroups {
      * all groups only if that lookup finds nothing.
      *
      * @param groupId the group id
-     * @return the group. If the group does not exist, the result is unavailable and has a {@code VANISHED} gap
+     * @return the group. If the group does not exist, the result has no value, and its gap is of kind {@code VANISHED} (not found)
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<ConsumerGroup> observe(String groupId) {

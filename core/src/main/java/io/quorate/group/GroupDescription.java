@@ -45,9 +45,8 @@ public record GroupDescription(
     }
 
     /**
-     * Returns the state as Kafka's {@code GroupState}.
+     * {@return the state as Kafka's {@code GroupState}}
      *
-     * @return the state
      * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which has no {@code GroupState}
      */
     @Deprecated
@@ -65,7 +64,7 @@ public record GroupDescription(
 
     /**
      * Returns groups with their members as a JSON object with the keys {@code complete}, {@code gaps} and {@code value}. The {@code value}
-     * holds the groups by id.
+     * holds the groups by id, and {@code gaps} describes what could not be read.
      *
      * @param groups the result of {@link ConsumerGroups#observeMembers()}
      * @return the JSON

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** Health findings about the metadata quorum. */
 public sealed interface QuorumFinding extends HealthFinding {
     /**
-     * The metadata quorum could not be read, so treat the rest of the report as stale. Without a quorum, brokers keep serving their last
+     * The metadata quorum could not be read, so treat the other health findings as stale. Without a quorum, brokers keep serving their last
      * metadata, and the cluster can appear healthy.
      *
      * @param gap the cause of the failure

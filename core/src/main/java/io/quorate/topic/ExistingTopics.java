@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts the topics of a cluster into policies, as a starting point for a policy file. Only topic-level overrides are declared, not
- * configs inherited from brokers, so applying the policies to the same cluster changes nothing.
+ * Converts the topics of a cluster into policies (declarations of topic settings), as a starting point for a policy file. Only topic-level
+ * overrides are declared, not configs inherited from brokers, so applying the policies to the same cluster changes nothing.
  *
  * <p>If a topic is being reassigned, its policy declares the target replication factor of the reassignment. If a replica is out of sync,
  * Quorate cannot always tell whether a reassignment is still adding that replica, for example if the principal lacks DESCRIBE on the
@@ -33,7 +33,8 @@ import java.util.function.UnaryOperator;
  * existing.leftOut().forEach(System.out::println);
  * }</pre>
  *
- * @param policies a policy for each non-internal topic, and the high-availability rules that every topic already satisfies
+ * @param policies a policy for each non-internal topic, and the high-availability rules that every topic already satisfies, such as a
+ *     minimum replication factor
  * @param leftOut a message for each topic or setting that could not be read or cannot be expressed in a policy
  */
 public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
@@ -62,7 +63,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
      * Derives policies from the topics of a cluster, and assigns their owners.
      *
      * @param state the observed cluster state, which must include topics, topic configs, brokers and reassignments
-     * @param owners the owners by topic name prefix; the longest matching prefix wins
+     * @param owners the contacts for the topics, by topic name prefix; the longest matching prefix wins
      * @return the policies, and a message for everything that was left out
      */
     public static ExistingTopics of(ClusterState state, Map<String, String> owners) {
@@ -75,7 +76,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
      * lacks the broker defaults.
      *
      * @param backup the backup
-     * @param owners the owners by topic name prefix; the longest matching prefix wins
+     * @param owners the contacts for the topics, by topic name prefix; the longest matching prefix wins
      * @return the policies, and a message for everything that was left out
      */
     public static ExistingTopics of(ClusterBackup backup, Map<String, String> owners) {

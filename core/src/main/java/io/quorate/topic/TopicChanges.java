@@ -18,7 +18,8 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * The planned topic changes, and the policy violations that will not be fixed, with the reasons.
+ * A plan that changes topics to match their declared settings. A difference that requires action is called a violation. If the plan does
+ * not fix a violation, the plan gives the reason.
  *
  * @param clusterId the id of the cluster that the plan is for
  * @param steps the changes; creations first
@@ -51,7 +52,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     /**
      * Reports the planned action, the reason and the risk for each violation.
      *
-     * @param report the report that the changes were planned from
+     * @param report the comparison of actual and declared topics that this plan is based on
      * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain(TopicReport report) {
@@ -61,8 +62,8 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     /**
      * Reports the outcome for each violation.
      *
-     * @param report the report that the changes were planned from
-     * @param outcomes the outcomes of finished steps, with any details; other steps are reported as planned
+     * @param report the comparison of actual and declared topics that this plan is based on
+     * @param outcomes the outcomes of finished steps, with any details. If a step is not in the map, its status is {@code PLANNED}
      * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain(TopicReport report, Map<TopicStep, PlanReport.Decision> outcomes) {

@@ -15,13 +15,13 @@ import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** A drift is one difference between a topic and its declaration. Each drift includes a remedy and the risk of applying it. */
+/** A drift is one difference between a topic and its policy (the declared settings). It includes a remedy and the remedy's risk. */
 public sealed interface TopicDrift extends Finding {
     /** Whether action is required. */
     enum Severity {
-        /** The topic is not as declared. */
+        /** The topic does not match its declaration, so action is required. */
         VIOLATION,
-        /** For information; the topic is as declared. */
+        /** For information only; no action is required. */
         REMARK
     }
 
@@ -57,7 +57,7 @@ public sealed interface TopicDrift extends Finding {
         return Severity.VIOLATION;
     }
 
-    /** {@return whether {@code TopicReconciler} can fix the drift, provided that you give every required {@link TopicConsent}} */
+    /** {@return whether {@code TopicReconciler} can fix the drift, provided that you accept each risk with a {@link TopicConsent}} */
     default boolean isFixableOnline() {
         return risk() == Risk.SAFE || risk().canBeConsentedTo();
     }
@@ -314,11 +314,12 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
-     * A topic exists and has an {@linkplain Ownership owned} name, but no policy declares the topic. Reconciliation never deletes the
-     * topic; use {@code TopicDeletion} for that.
+     * A topic exists, but no policy declares it. Its name matches one of the {@linkplain Ownership names or prefixes} that the policies
+     * manage. {@code TopicReconciler} never deletes the topic; use {@code TopicDeletion} for that.
      *
      * @param topic the topic name
-     * @param severity the severity, which is {@code VIOLATION} if the policies are {@linkplain TopicPolicies.Builder#exact() exact}
+     * @param severity the severity, which is {@code VIOLATION} if the policies {@linkplain TopicPolicies.Builder#exact() forbid undeclared
+     *     topics}. An internal topic of Kafka Streams always gets {@code REMARK}
      */
     record Undeclared(String topic, Severity severity) implements TopicDrift {
         @Override
@@ -348,7 +349,7 @@ public sealed interface TopicDrift extends Finding {
      * @param topic the topic name
      * @param key the config name
      * @param value the value of the override
-     * @param severity the severity, which is {@code VIOLATION} if the policy is {@linkplain TopicPolicy#isExact() exact}
+     * @param severity {@code VIOLATION} if the policy {@linkplain TopicPolicy#isExact() forbids undeclared overrides}
      */
     record UndeclaredOverride(String topic, String key, String value, Severity severity) implements TopicDrift {
         @Override

@@ -20,7 +20,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of one topic, or of every topic whose name matches a pattern. Settings that are not declared are not checked.
+ * The declaration of one topic, or of every topic whose name matches a pattern. Settings that are not declared are not checked. If a
+ * difference from the declaration requires action, it is called a violation.
  *
  * <pre>{@code
  * TopicPolicy orders = TopicPolicy.named("orders")
@@ -76,7 +77,7 @@ public final class TopicPolicy {
     }
 
     /**
-     * Starts a policy for every topic whose entire name matches a pattern. The policy detects drift, but creates no topics.
+     * Starts a policy for every topic whose entire name matches a pattern. The policy is used to check topics, never to create them.
      *
      * @param pattern a {@linkplain Pattern regular expression}
      * @return the builder
@@ -209,8 +210,8 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets the exact partition count. If no count is set, any count is accepted, and a missing topic is created only if it is
-         * {@linkplain #coPartitionedWith co-partitioned}.
+         * Sets the exact partition count. If no count is set, any count is accepted. A missing topic is then created only if it
+         * {@linkplain #coPartitionedWith takes its count from another topic}.
          *
          * @param count the partition count; must be at least 1
          * @return this builder

@@ -50,7 +50,7 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
      * @param name its name
      * @param port its port
      * @param protocol the security protocol
-     * @return the listener, in the internal network
+     * @return the listener, in the default network, {@link #INTERNAL}
      */
     public static Listener clients(String name, int port, SecurityProtocol protocol) {
         return new Listener(name, port, protocol, Use.CLIENTS, INTERNAL);
@@ -62,7 +62,7 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
      * @param name its name
      * @param port its port
      * @param protocol the security protocol
-     * @return the listener, in the internal network
+     * @return the listener, in the default network, {@link #INTERNAL}
      */
     public static Listener replication(String name, int port, SecurityProtocol protocol) {
         return new Listener(name, port, protocol, Use.REPLICATION, INTERNAL);
@@ -74,7 +74,7 @@ public record Listener(String name, int port, SecurityProtocol protocol, Use use
      * @param name its name
      * @param port its port
      * @param protocol the security protocol
-     * @return the listener, in the internal network
+     * @return the listener, in the default network, {@link #INTERNAL}
      */
     public static Listener controller(String name, int port, SecurityProtocol protocol) {
         return new Listener(name, port, protocol, Use.CONTROLLER, INTERNAL);

@@ -14,7 +14,7 @@ public record Outcome(Writes writes, DataSafety data, boolean quorumKept) {
     public enum Writes {
         /** Every partition accepts writes. */
         ACCEPTED,
-        /** Some partitions reject writes. These partitions lost too many replicas, or lost their leader while there is no quorum. */
+        /** Some partitions reject writes. Each has lost too many replicas, or needs a new leader and has no quorum to elect one. */
         REFUSED
     }
 

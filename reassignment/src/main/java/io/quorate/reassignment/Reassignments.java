@@ -51,17 +51,17 @@ import org.apache.kafka.common.TopicPartition;
  * moves.start(moves.plan(ReassignmentGoal.addBrokers(4))).await(Duration.ofDays(3)).requireSuccess();
  * }</pre>
  *
- * <p>Each method that changes a setting returns a new instance. The settings apply to both reassignment plans and
- * {@linkplain DurabilityPlan durability plans}. For timeouts and other settings, use {@link ReassignmentExecutor#builder(Quorate)} or
- * {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
+ * <p>Each method that changes a setting returns a new instance. The settings apply to reassignment plans. They also apply to
+ * {@linkplain DurabilityPlan durability plans}, which make a cluster survive the loss of a broker. For timeouts and other settings, use
+ * {@link ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
  *
  * <p>Planning includes a retention check, because the retention time, retention size and cleanup policy can differ between brokers. The
  * check compares a partition's current leader with each broker that receives a replica or leadership. If the receiving broker would delete
  * records that the leader keeps, the plan is refused. To accept the loss, use {@link ReassignmentRequest.Builder#allowDataLossOn}. If the
  * receiving broker would delete records sooner than the leader, but no existing record is affected yet, the plan has a warning and is not
- * refused. The check does not fail merely because configs or offsets cannot be read. A run (one execution of a plan) repeats the check
- * while it moves replicas, using configs that are up to a minute old. If the check fails, the run cancels its reassignments and stops. A
- * rollback is not checked.
+ * refused. The check does not refuse a plan merely because configs or offsets cannot be read. A run (one execution of a plan) repeats the
+ * check while it moves replicas, using configs that are up to a minute old. If the check finds that records would be deleted, the run
+ * cancels its reassignments and stops. A rollback skips the retention check.
  *
  * <p>Needs Kafka 2.4 or later. Immutable and thread-safe.
  */
@@ -98,8 +98,9 @@ public final class Reassignments {
     }
 
     /**
-     * Sets the journal that lets another process continue the moves and restore the original throttle configs after a crash. By default,
-     * each run has its own in-memory journal. One run at a time owns the journal of a cluster.
+     * Sets the journal, which stores the state of a run. The journal lets another process continue the moves and restore the original
+     * throttle configs after a crash. By default, each run has its own in-memory journal. Only one run at a time can own the journal of a
+     * cluster.
      *
      * @param journal the journal
      * @return a copy with this setting
@@ -205,8 +206,8 @@ public final class Reassignments {
      * is refused, because the original filter might have matched the new topic.
      *
      * @param json the result of {@link ReassignmentPlan#toJson()}
-     * @return the plan, with the same {@link ReassignmentPlan#fingerprint()}. The plan has problems if the cluster could not be read
-     *     completely, or if the retention or cleanup policy of a receiving broker would delete existing records
+     * @return the plan, with the same {@link ReassignmentPlan#fingerprint()} (its SHA-256 digest). The plan has problems if the cluster
+     *     could not be read completely, or if the retention or cleanup policy of a receiving broker would delete existing records
      * @throws io.quorate.result.PlanChangedException if a partition or a receiving broker has changed, or the moves no longer reach the
      *     goal
      * @throws IllegalArgumentException if {@code json} is not the JSON of an executable reassignment plan
@@ -276,8 +277,8 @@ public final class Reassignments {
      * <p>The resumed run keeps its goal and its id. If the run had redirected a move to another broker, for example because the planned
      * broker was offline, that move keeps its new destination. A run that was being cancelled continues its rollback. The run also keeps
      * its throttle and time window, unless this instance sets new ones. The {@linkplain #limits(AdmissionLimits) limits} always come from
-     * this instance. To abandon the run, or to continue after an {@code INCOMPLETE} result, make a new plan. This method throws the same
-     * exceptions as {@link #start(ReassignmentPlan)}.
+     * this instance. To abandon the run, make a new plan. If a run finished without reaching its goal ({@code INCOMPLETE}), you also need a
+     * new plan to continue. This method throws the same exceptions as {@link #start(ReassignmentPlan)}.
      *
      * <p>If {@linkplain io.quorate.claim.Claims claims} (expiring locks) are enabled, a run claims its brokers, so that other Quorate tools
      * leave them alone. This method blocks until the claims of a killed process have expired, which takes up to 30 s by default. If the

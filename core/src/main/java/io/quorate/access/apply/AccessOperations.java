@@ -35,7 +35,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 
 /**
- * Individual changes to ACLs and SCRAM passwords. To reconcile a cluster with a declared policy, use {@link AccessReconciler}.
+ * Individual changes to ACLs and SCRAM passwords. To reconcile a cluster with a full declaration of its ACLs, use {@link AccessReconciler}.
  *
  * <pre>{@code
  * AccessOperations access = quorate.access().as(Caller.of("User:admin"));
@@ -75,7 +75,7 @@ public final class AccessOperations {
      * @param admin a client of the cluster; the caller closes it
      * @param callTimeout the timeout of each call; must be positive
      * @param time the clock
-     * @return an instance whose {@linkplain #as caller} has not been named
+     * @return an instance that does not know the admin client's principal; name that principal with {@link #as}
      */
     public static AccessOperations using(Admin admin, Duration callTimeout, Time time) {
         return new AccessOperations(
@@ -140,8 +140,8 @@ public final class AccessOperations {
 
     /**
      * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for the ACL's
-     * principal. For each principal and resource, at least one of the given ACLs must exist. Otherwise, applying the plan reports a
-     * failure, so that a misspelled name is not mistaken for revoked access.
+     * principal, because someone may have added the ACL deliberately. If none of the given ACLs exists for a principal and resource that
+     * you name, applying the plan reports a failure, so that a misspelled name is not mistaken for revoked access.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept

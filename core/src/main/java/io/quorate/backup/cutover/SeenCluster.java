@@ -16,8 +16,8 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * A snapshot of the source or target cluster of a cutover. Data that was not read is recorded as a {@link Gap}, and is never treated as
- * matching the other cluster.
+ * A snapshot of the source or target cluster of a cutover, in which clients switch from a cluster to its mirror. If data was not read, a
+ * {@link Gap} records the reason. Such data is never treated as matching the other cluster.
  *
  * <p>Immutable. Created by {@code CutoverObserver}, or with the builder in tests.
  */

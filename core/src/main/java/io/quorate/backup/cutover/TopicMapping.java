@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-/** Maps topic names on the source cluster to those on the target. */
+/** Maps topic names on MirrorMaker's source cluster to the names on its target cluster. */
 public sealed interface TopicMapping {
     /**
      * Returns the name that a topic has on the target cluster.

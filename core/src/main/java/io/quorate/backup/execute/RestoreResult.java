@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The result of a restore.
+ * The result of restoring a metadata backup to a cluster.
  *
  * @param plan the plan
  * @param steps the result of each write step, in order
@@ -89,7 +89,10 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
                 .put("outdated", outdated));
     }
 
-    /** {@return whether all writes succeeded and no step was refused; unrestorable items, such as passwords, are only reported} */
+    /**
+     * {@return whether all writes succeeded and no step was refused} Items that cannot be restored, such as passwords, are reported but do
+     * not count as failures.
+     */
     @Override
     public boolean isSuccess() {
         return isComplete() && plan.steps(RestoreStep.Outcome.REFUSED).isEmpty();

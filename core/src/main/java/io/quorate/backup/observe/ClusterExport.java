@@ -32,16 +32,16 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Reads a {@link ClusterBackup} from a cluster. It changes nothing in the cluster.
+ * Reads a cluster's metadata into a {@link ClusterBackup}. It changes nothing in the cluster.
  *
  * <pre>{@code
  * ClusterExport.using(admin).observe().writeTo(Path.of("cluster.json"));
  * }</pre>
  *
  * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
- * listings. To detect whether topics or groups might be hidden, the export checks whether it is authorized to describe a topic or group
- * with an unused name. For a complete backup, a principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics
- * and all groups.
+ * listings. The export therefore tries to describe a topic or group that does not exist. If Kafka denies such a request, ACLs might also
+ * hide existing topics or groups. For a complete backup, a principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster,
+ * all topics and all groups.
  *
  * <p>Each call has its own timeout. Topics, groups and configs are requested in batches of at most 200, and partitions in batches of at
  * most 1000.
@@ -65,28 +65,27 @@ public final class ClusterExport {
     }
 
     /**
-     * Returns an export with default settings.
+     * {@return an export with default settings}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the export
      */
     public static ClusterExport using(Admin admin) {
         return builder(admin).build();
     }
 
     /**
-     * Returns a builder.
+     * {@return a builder}
      *
      * @param admin a client of the cluster; the caller closes it
-     * @return the builder
      */
     public static Builder builder(Admin admin) {
         return new Builder(admin);
     }
 
     /**
-     * Reads the cluster once. Blocks for at most a few call timeouts, plus the limit set by {@link Builder#recordTimes}. If a reassignment
-     * may have just ended, this method waits up to 5 s for the old replicas to disappear from the topic's metadata.
+     * Reads the cluster once. Blocks for at most a few call timeouts, plus the time limit for timestamp lookups
+     * ({@link Builder#recordTimes}). If a reassignment may have just ended, this method waits up to 5 s for the old replicas to disappear
+     * from the topic's metadata.
      *
      * @return the backup. Data that could not be read is listed in {@link ClusterBackup#gaps()}, unless the data belongs to a topic that
      *     was deleted during the export
@@ -250,7 +249,7 @@ public final class ClusterExport {
 
         /**
          * Tells Quorate to assume that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and
-         * by default it then marks the backup as incomplete. This setting has no effect if topics are known to be hidden.
+         * by default it then marks the backup as incomplete. If Quorate detects that ACLs hide topics, this setting has no effect.
          *
          * @return this builder
          */

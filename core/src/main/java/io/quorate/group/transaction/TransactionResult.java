@@ -10,11 +10,11 @@ import io.quorate.result.OperationResult;
 import java.util.List;
 
 /**
- * The result of applying a {@link TransactionPlan}.
+ * The result of applying a {@link TransactionPlan}, which aborts transactions.
  *
  * @param ended the transactions that were aborted or had already completed
- * @param left the reasons why the other transactions were not aborted. If the plan was refused, the list has one entry for each problem in
- *     the plan, rather than one for each transaction
+ * @param left the reasons why the other transactions were not aborted. If problems in the plan prevented it from being applied, the list
+ *     has one entry for each problem, rather than one for each transaction
  */
 public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) implements OperationResult {
     /** Copies the lists. */

@@ -113,8 +113,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets the health policy. The default is {@link HealthPolicy#defaults}. If {@link #topics} is set, the default policy ignores the parts
-     * of the cluster state that the monitor does not read.
+     * Sets the policy that defines when the cluster is healthy. The default is {@link HealthPolicy#defaults}. If {@link #topics} is set,
+     * the default policy ignores the parts of the cluster state that the monitor does not read.
      *
      * @param rules the policy
      * @return this builder
@@ -125,7 +125,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets the condition for {@link HealthMonitor#readiness}. By default, a healthy or degraded cluster is ready.
+     * Sets the condition for {@link HealthMonitor#readiness}. By default, a cluster is ready if it is healthy or degraded (working with a
+     * reduced safety margin).
      *
      * @param goodEnough tests the health of the last snapshot
      * @return this builder
@@ -145,7 +146,7 @@ public final class HealthMonitorBuilder {
      *
      * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. An application may create them just after the monitor starts. To
      * detect the new topics quickly, the monitor initially waits at most one second between polls. It switches to the normal poll interval
-     * after 30 polls, or as soon as the status of the topics is no longer {@code DOWN}.
+     * after 30 polls, or as soon as a poll finds a topic readiness other than {@code DOWN}.
      *
      * @param names the topics; the monitor is not ready while one of them is missing
      * @return this builder
@@ -157,8 +158,8 @@ public final class HealthMonitorBuilder {
 
     /**
      * Makes the monitor assume that the principal is allowed to describe every topic. Use this setting on clusters where the monitor cannot
-     * verify this permission. It has no effect if topics are known to be hidden. Without this setting, the health check on those clusters
-     * reports the topic list as unverified.
+     * verify this permission. If the monitor detects that ACLs hide topics, the setting has no effect. Without this setting, the health
+     * check on those clusters reports the topic list as unverified.
      *
      * @return this builder
      */
@@ -202,7 +203,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets a probe to run periodically. Unlike the monitor itself, the probe writes to the cluster. By default, no probe runs.
+     * Sets a probe that periodically writes a record to each broker and reads the record back. The monitor itself writes nothing. By
+     * default, no probe runs.
      *
      * @param brokerProbe the probe; the caller closes it after closing the monitor
      * @param everyPolls the number of polls between two runs, at least 1

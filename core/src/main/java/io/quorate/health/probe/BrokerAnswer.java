@@ -3,7 +3,7 @@ package io.quorate.health.probe;
 
 import java.time.Duration;
 
-/** The result of writing and reading one record through one broker. */
+/** The result of probing one broker. The probe writes one record to a dedicated topic through that broker, and reads the record back. */
 public sealed interface BrokerAnswer {
     /** {@return the broker} */
     int nodeId();

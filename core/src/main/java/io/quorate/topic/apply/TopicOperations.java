@@ -40,8 +40,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Lists, reads and creates individual topics, and makes plans to add partitions. To change topics, use {@link TopicReconciler}
- * or {@code Quorate.configs()}; to delete a topic, use {@link TopicDeletion}.
+ * Lists, reads and creates individual topics, and plans the addition of partitions. To change topics, use {@link TopicReconciler} or
+ * {@code Quorate.configs()}; to delete a topic, use {@link TopicDeletion}.
  *
  * <p>Returned topics include the target replicas of their ongoing reassignments if the principal has DESCRIBE on the cluster.
  *
@@ -214,15 +214,15 @@ public final class TopicOperations {
     }
 
     /**
-     * Plans to raise the partition count of an existing topic. This method works as if a policy declared the new count: it runs the same
-     * checks and needs the same ACLs. Changes nothing. To apply the plan, pass it to {@link TopicReconciler#applyPlan}. Applying the plan
-     * fails if the change has a risk that is not in {@code accepted}, or if the topic already has more than {@code total} partitions.
+     * Plans to raise the partition count of an existing topic. This method delegates to {@link TopicReconciler}, so it runs the same checks
+     * and needs the same ACLs. Changes nothing. To apply the plan, pass it to {@link TopicReconciler#applyPlan}. Applying the plan fails if
+     * the change has a risk that is not in {@code accepted}, or if the topic already has more than {@code total} partitions.
      *
      * @param topic the topic name
      * @param total the partition count afterwards; the plan is empty if the topic has that many
      * @param accepted the risks that you accept. Pass {@link Risk#ORDERING}, because keys will map to other partitions. For a compacted
      *     topic, also pass {@link Risk#DATA_LOSS}
-     * @return a plan with the step, or with the reason why the step is left out; the plan never creates a topic
+     * @return a plan that adds the partitions, or that explains why they cannot be added. The plan never creates a topic
      * @throws TopicOperationException if the topic does not exist or could not be read
      * @throws IllegalArgumentException if the name or the count is invalid
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -329,8 +329,8 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param time the time
      * @return the offsets by partition, or the log end offset if all records are older. Kafka's lookup skips records without a timestamp.
-     *     If this method detects records without a timestamp, it returns an earlier offset that includes them. The detection can miss them,
-     *     because this method uses only the brokers' offset and producer metadata and does not fetch records
+     *     If this method detects records without a timestamp, it returns an earlier offset that includes them. This method can miss such
+     *     records, because it uses only the brokers' offset and producer metadata and does not fetch records
      * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {

@@ -9,13 +9,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A condition that keeps a cluster from meeting its {@link DurabilityPolicy}, and that the plan cannot fix. Advice does not block a plan.
+ * A warning about a condition that a {@link DurabilityPlan} cannot fix. The plan makes a cluster meet a {@link DurabilityPolicy}, which
+ * specifies the replication factor, {@code min.insync.replicas} and number of controllers. Advice does not make the plan invalid.
  */
 public sealed interface DurabilityAdvice extends Finding {
     /** {@return what was found and what to do about it} */
     String describe();
 
-    /** {@return {@code WARNING}: advice does not block a plan} */
+    /** {@return {@code WARNING}, because advice does not make a plan invalid} */
     @Override
     default Level level() {
         return Level.WARNING;
@@ -97,7 +98,7 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * A node that the durability policy lists as retired is still running.
+     * A node that the durability policy lists as retired (permanently removed) is still running.
      *
      * @param nodeId the node
      */
@@ -148,8 +149,8 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * The cluster-wide default for {@code min.insync.replicas} is left unchanged, because topics outside the policy inherit it. With a
-     * higher default, those topics would reject writes after the loss of one broker.
+     * The cluster-wide default for {@code min.insync.replicas} is left unchanged, because some topics inherit the default but are not
+     * covered by the policy. With a higher default, those topics would reject writes after the loss of one broker.
      *
      * @param value the current value
      * @param wanted the required value
@@ -171,7 +172,7 @@ public sealed interface DurabilityAdvice extends Finding {
     }
 
     /**
-     * The plan cannot be started now, because another tool has a {@linkplain io.quorate.claim.Claims claim} (an expiring lock) on a node,
+     * The plan cannot be started yet, because another tool has a {@linkplain io.quorate.claim.Claims claim} (an expiring lock) on a node,
      * or because the claims cannot be read.
      *
      * @param reason the claims or the error, and what to do

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Unregisters a retired broker. If the node is a voter, this step also removes the node from the quorum's voters.
+ * A step that unregisters a permanently removed broker. If the node is a voter, the step also removes the node from the quorum's voters.
  *
  * @param nodeId the node
  * @param voter the directory id under which the node is listed as a voter; empty if the node is not a voter

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A file-based journal, with one directory per cluster, one file per plan, and one checksummed line per record. Records are flushed to disk
- * before each step of a reassignment. If a crash has truncated the last line, the next process that opens the journal removes that line.
- * Any other damage is an error.
+ * A journal that stores the progress of reassignment plans in files, so that a plan can be resumed after a crash. There is one directory
+ * per cluster, one file per plan, and one checksummed line per record. Records are flushed to disk before each step of a reassignment. If a
+ * crash has truncated the last line, the next process that opens the journal removes that line. Any other damage is an error.
  *
  * <p>A lock on the file {@code lock} makes one process at a time the owner of a cluster's journal. The lock is released when the process
  * exits or is killed. The directory must be on a local disk, or on a file system whose locks can be relied on.

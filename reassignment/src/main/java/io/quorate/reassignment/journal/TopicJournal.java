@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A journal in a compacted, single-partition Kafka topic, so that any machine can resume a run that another machine began. Each record has
- * a key of its own, so compaction keeps all records of a plan until the plan has ended. The journal then deletes the records by writing
- * tombstones. Opening the journal reads the whole topic, which contains the unfinished plans and any deleted records that compaction has
- * not yet removed.
+ * A journal that stores the progress of reassignment plans in a compacted, single-partition Kafka topic. Any machine can therefore resume a
+ * plan that another machine began. Each record has a key of its own, so compaction keeps all records of a plan until the plan has ended.
+ * The journal then deletes the records by writing tombstones. Opening the journal reads the whole topic, which contains the unfinished
+ * plans and any deleted records that compaction has not yet removed.
  *
  * <p>One process at a time owns a cluster's journal. Ownership is a {@linkplain Builder#lease(Duration) lease}, which expires unless the
  * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a
  * {@link JournalOwnershipException} if the lease is renewed. If the lease expires, the second process takes over and fences the earlier
  * owner's transactional producer. The {@code transactional.id} is {@code quorate-reassignment-} followed by the id of the cluster whose
- * partitions are reassigned. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. Quorate
- * releases up to 2026-12-26 (see the changelog) write no lease, so an owner that runs such a release is fenced immediately. Readers see
- * committed records only.
+ * partitions are reassigned. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. If the
+ * owner runs a Quorate version from 2026-12-26 or earlier (see the changelog), the owner writes no lease and is fenced immediately. Readers
+ * see committed records only.
  *
  * <p>If the topic does not exist, the journal creates it with one partition and three replicas. If the cluster has fewer than three
  * brokers, the topic gets one replica per broker. The topic's {@code min.insync.replicas} is one less than its replication factor, but at

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-/** The quantity that is balanced across brokers, in proportion to their capacity. */
+/** The quantity that a reassignment balances. Each broker's share is proportional to its capacity (a configured weight, or disk size). */
 public enum BalanceWeight {
     /** The number of replicas. */
     COUNT,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-/** The reason for a move. If several reasons apply, the one that is declared first is reported. */
+/** Why a reassignment changes a partition's replicas. If several reasons apply, the one that is declared first is reported. */
 public enum MoveReason {
-    /** The request lists the target replicas explicitly. */
+    /** The reassignment request lists the target replicas explicitly. */
     EXPLICIT,
     /** A replica is on a broker that is being decommissioned or replaced, or that is offline. */
     BROKER_LEAVES,

@@ -2,8 +2,8 @@
 package io.quorate.reassignment.plan;
 
 /**
- * How the replicas of a partition are spread over racks. A partition is evenly spread if its number of replicas in each rack equals the
- * replication factor divided by the number of racks, rounded up or down.
+ * How a reassignment plan spreads the replicas of a partition over racks. A partition is evenly spread if its number of replicas in each
+ * rack equals the replication factor divided by the number of racks, rounded up or down.
  */
 public enum RackRule {
     /** If there are several racks, a plan that leaves two replicas of a partition in one rack is refused. */

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The state of a throttle after it was set or {@linkplain ThrottleJanitor#restore restored}.
+ * The state of replication throttle configs after they were set, or {@linkplain ThrottleJanitor#restore reset to their original values}.
  *
  * @param missing the topics and brokers whose throttle configs lack their expected values, each with the reason
  * @param events what happened, in order

@@ -10,8 +10,8 @@ import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides AssertJ {@code assertThat} methods for clusters and workloads, and {@code send} methods that produce test records. Assertions
- * about a cluster poll until they pass, for up to 30 seconds by default.
+ * Provides AssertJ {@code assertThat} methods for clusters and workloads (test producers and consumers that track every record). The
+ * {@code send} methods produce test records. Assertions about a cluster poll until they pass, for up to 30 seconds by default.
  *
  * <pre>{@code
  * assertThat(cluster).group("billing").isAssigned("orders");

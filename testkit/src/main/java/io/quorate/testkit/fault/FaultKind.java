@@ -3,7 +3,10 @@ package io.quorate.testkit.fault;
 
 import java.time.Duration;
 
-/** A fault that a {@link FaultSchedule} can inject. Later releases may add constants. */
+/**
+ * A fault that a {@link FaultSchedule} can inject into a test cluster. Network faults need the cluster builder's {@code links()} option,
+ * which puts a proxy in front of every listener. Later releases may add constants.
+ */
 public enum FaultKind {
     /** Kills the node with SIGKILL, then restarts it. */
     KILL {
@@ -54,7 +57,7 @@ public enum FaultKind {
             return faults.links(target).with(Peers.CLIENTS).cut();
         }
     },
-    /** Adds 100 ms of latency in each direction on all the node's links. Requires a cluster built with {@code links()}. */
+    /** Adds 100 ms of latency in each direction on all the node's connections. Requires a cluster built with {@code links()}. */
     SLOW {
         @Override
         Fault begin(Faults faults, Target target) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Restarts all or selected nodes one at a time, with the active controller last. Before and after each restart, {@link #run()} waits until
- * the cluster has {@linkplain Recovery recovered}.
+ * the cluster has {@linkplain Recovery recovered}: all nodes are up, and all replicas are in sync.
  */
 public final class RollingRestart {
     private final TestCluster cluster;

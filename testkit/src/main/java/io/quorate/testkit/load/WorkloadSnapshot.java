@@ -9,7 +9,7 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The progress of a running workload. The values are not sampled atomically.
+ * The progress of a running workload, which is a set of test producers and consumers. The values are not sampled atomically.
  *
  * @param running how long the workload has been running
  * @param acknowledged the number of records acknowledged so far

@@ -16,9 +16,10 @@ import java.util.Set;
  * {@code KubernetesLifecycle}, or implement this interface for your platform.
  *
  * <p>Every method must be idempotent, because a call may be repeated after a crash. No method decides whether an action is safe. The
- * {@linkplain io.quorate.upgrade.execute.RollingUpgradeCoordinator coordinator} checks safety before it calls the method. Methods that
- * change a node must reject a {@link Fence} whose token is lower than a token that they have already seen. {@link FenceGuard} implements
- * this check within one process.
+ * {@linkplain io.quorate.upgrade.execute.RollingUpgradeCoordinator coordinator}, which executes the plan of an upgrade or restart, checks
+ * safety before it calls the method. Each method that changes a node receives a {@link Fence}, which holds a fencing token and the id of
+ * the run (one execution of a plan). If the token is lower than an earlier token, the method must reject the call. {@link FenceGuard}
+ * implements this check within one process.
  *
  * <p>The default methods are optional. A method that returns {@link Observed} can report its value as {@linkplain Observed#unavailable
  * unavailable}, and most of these methods do so by default. Each method documents how the coordinator behaves without the value.
@@ -92,11 +93,11 @@ public interface BrokerLifecycle {
 
     /**
      * Returns the cluster id from the node's {@code meta.properties}. The node's storage was formatted for that cluster. Changes nothing.
-     * If a controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} of kind {@code FAILED}. The rollback of a
-     * ZooKeeper-to-KRaft migration then does not start that controller.
+     * If a controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} (the reason for missing data) of kind
+     * {@code FAILED}. The rollback of a ZooKeeper-to-KRaft migration then does not start that controller.
      *
      * @param nodeId the node id
-     * @return the id. If the id is unavailable, the coordinator cannot verify in advance that this lifecycle manages the right cluster. It
+     * @return the id. If the id is unavailable, the coordinator cannot verify in advance that this instance manages the right cluster. It
      *     detects a wrong cluster only after it has stopped the first node, and then starts that node again
      */
     default Observed<String> clusterId(int nodeId) {
@@ -234,7 +235,7 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns why this lifecycle cannot migrate a cluster from ZooKeeper to KRaft. A migration needs {@link #formatStorage},
+     * Returns why this implementation cannot migrate a cluster from ZooKeeper to KRaft. A migration needs {@link #formatStorage},
      * {@link #wipeStorage}, {@link #keepSettings} and {@link #restoreSettings}, for the brokers and the new controllers. Prepare the
      * controller hosts like any other host; the migration configures, formats and starts the controllers.
      *

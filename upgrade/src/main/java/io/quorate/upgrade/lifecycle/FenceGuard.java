@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Helps a {@link BrokerLifecycle} reject calls from an upgrade coordinator that has been replaced. See {@link Fence}. This class keeps the
- * fencing tokens in memory only. If possible, a lifecycle should also store each node's token alongside that node, so that fencing works
- * across machines.
+ * Helps a {@link BrokerLifecycle}, which stops and starts nodes, to reject calls from a process that no longer coordinates an upgrade. Each
+ * process that takes over the upgrade gets a higher fencing token; see {@link Fence}. This class keeps the fencing tokens in memory only.
+ * If possible, your implementation should also store each node's token alongside that node, so that fencing works across machines.
  *
  * <p>Thread-safe.
  */
@@ -20,7 +20,7 @@ public final class FenceGuard {
     /**
      * Verifies that the caller has not been fenced, and records its token.
      *
-     * @param fence the caller's run id and fencing token
+     * @param fence the caller's fencing token, and the id of its run (one execution of an upgrade)
      * @param nodeId the id of the node to change
      * @throws FencedException if this guard has already seen a higher token for the node, or the same token from another run
      */

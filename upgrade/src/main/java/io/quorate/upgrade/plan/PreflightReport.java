@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The results of all preflight checks.
+ * The results of the preflight checks, which run before an upgrade starts.
  *
  * @param findings one finding for each check that was made, in the order of {@link PreflightCheck}
  */
@@ -23,12 +23,12 @@ public record PreflightReport(List<PreflightFinding> findings) {
         return findings.stream().noneMatch(PreflightFinding::blocks);
     }
 
-    /** {@return the findings that block the plan} */
+    /** {@return the findings that block the upgrade} */
     public List<PreflightFinding> blocking() {
         return findings.stream().filter(PreflightFinding::blocks).toList();
     }
 
-    /** {@return the findings that would have blocked the plan but were overridden} Use this list for auditing. */
+    /** {@return the findings that would have blocked the upgrade but were overridden} Use this list for auditing. */
     public List<PreflightFinding> overridden() {
         return findings.stream().filter(found -> found.override().isPresent()).toList();
     }

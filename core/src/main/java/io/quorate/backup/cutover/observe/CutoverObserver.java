@@ -37,9 +37,9 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the source or target cluster for a {@link CutoverCheck}: topics and configs, two samples of all log end offsets, groups (including
- * their committed offsets and members), ACLs, quotas, and the timestamps of the records that groups will read next. It changes nothing in
- * the cluster.
+ * Reads one cluster for a {@link CutoverCheck}, which decides whether clients can switch from a source cluster to its mirror. The observer
+ * reads topics and configs, two samples of all log end offsets, groups (including their committed offsets and members), ACLs, quotas, and
+ * the timestamps of the records that groups will read next. It changes nothing in the cluster.
  *
  * <p>Reading timestamps requires a consumer, which fetches one record per partition and one per committed offset. Only the timestamp and a
  * checksum of each record are kept, not its contents. Reading quotas needs Kafka 2.6 or later.
@@ -249,8 +249,8 @@ public final class CutoverObserver {
 
         /**
          * Tells Quorate to assume that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and
-         * by default the {@link CutoverCheck} rules about topics are then reported as unverified. This setting has no effect if topics are
-         * known to be hidden.
+         * by default the {@link CutoverCheck} rules about topics are then reported as unverified. If Quorate detects that ACLs hide topics,
+         * this setting has no effect.
          *
          * @return this builder
          */

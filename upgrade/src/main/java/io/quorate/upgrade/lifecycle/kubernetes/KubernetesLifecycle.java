@@ -39,18 +39,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Upgrades Kafka in StatefulSets with {@code updateStrategy: OnDelete}. This lifecycle first changes the pod template, which does not
- * restart any pod. It then deletes one pod, and Kubernetes recreates that pod from the new template.
+ * Upgrades Kafka in StatefulSets with {@code updateStrategy: OnDelete}. This class first changes the pod template, which does not restart
+ * any pod. It then deletes one pod, and Kubernetes recreates that pod from the new template.
  *
  * <p>If {@code KubernetesManifests} generated the manifests, settings are written to the ConfigMap. Otherwise the settings are written as
- * the environment variables that the Apache Kafka image reads. This lifecycle refuses a config change that would have no effect. It refuses
- * a change if the old or new value is sensitive, such as a password. It refuses to overwrite a value that comes from a Kubernetes Secret.
- * It also refuses to change a cluster that a Kubernetes operator manages.
+ * the environment variables that the Apache Kafka image reads. This class refuses a config change that the container would ignore. It
+ * refuses a change if the old or new value is sensitive, such as a password. It refuses to overwrite a value that comes from a Kubernetes
+ * Secret. It also refuses to change a cluster that a Kubernetes operator manages.
  *
  * <p>All pods of a StatefulSet share the template, so a pod that Kubernetes evicts during an upgrade also comes back with the new release.
  * Pods are never deleted by force. In a controlled stop, the time allowed for shutdown is the pod's termination grace period or
  * {@link StopRequest#timeout()}, whichever is longer. After that time, the kubelet kills the process. The annotation {@value #OWNER} on a
- * StatefulSet names the run that may change that StatefulSet.
+ * StatefulSet names the upgrade or restart that may change that StatefulSet.
  *
  * <p>The caller owns the Kubernetes client and closes it. The client's account must be allowed to get and update StatefulSets and
  * ConfigMaps, to get and delete pods, and to read their logs. Thread-safe.
@@ -300,8 +300,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Returns the cluster id in the spec of the running pod. The pod uses this id to format its storage. This lifecycle cannot read the
-     * volume itself.
+     * Returns the cluster id in the spec of the running pod. The pod uses this id to format its storage. This class cannot read the volume
+     * itself.
      */
     @Override
     public Observed<String> clusterId(int nodeId) {

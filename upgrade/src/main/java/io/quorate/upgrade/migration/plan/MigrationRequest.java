@@ -179,7 +179,7 @@ public final class MigrationRequest {
          * Overrides a preflight check. By default, a failed check blocks the migration.
          *
          * @param check the check to override
-         * @param reason why a failure of the check is acceptable. The reason is recorded with the run
+         * @param reason why a failure of the check is acceptable. The reason is recorded with the migration
          * @return this builder
          * @throws IllegalArgumentException if the reason is blank
          */
