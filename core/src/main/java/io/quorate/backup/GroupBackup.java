@@ -68,8 +68,8 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
     }
 
     /**
-     * {@return the committed offsets by partition, without the saved timestamps and log ranges} The offsets can be used with
-     * {@link io.quorate.group.ResetTarget#fromBackup}.
+     * {@return the committed offsets by partition, without the record timestamps and log offset ranges that the backup also stores} The
+     * offsets can be used with {@link io.quorate.group.ResetTarget#fromBackup}.
      */
     public Observed<Map<TopicPartition, CommittedOffset>> commits() {
         return Sections.map(offsets, all -> Sections.values(all, ByPartition.ORDER, OffsetBackup::commit));

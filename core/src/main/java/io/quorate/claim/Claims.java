@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages claims: expiring locks that prevent conflicting operations by different tools. A <em>run</em> is a reassignment, durability
  * change, broker unregistration, restart or upgrade that Quorate performs. After {@link #enable()}, each run claims the nodes that it works
- * on. Your code can take claims too. Whoever takes a claim is its <em>holder</em>. Runs and {@code RestartSafety} respect the claims of
- * other holders.
+ * on. Your code can take claims too. Whoever takes a claim is its <em>holder</em>. Runs and {@code RestartSafety} (the check of whether
+ * nodes can be stopped) respect the claims of other holders.
  *
  * <p>Claims are records in the topic {@value Claim#TOPIC}. A holder renews its claim six times per expiry period, and at least every 5 s.
  * When you take a claim, the clock of the topic's leader determines whether other claims have expired. When you only read claims, the local
@@ -161,7 +161,7 @@ public final class Claims implements AutoCloseable {
 
     /**
      * {@return the live claims, oldest first, except the claims that were passed to {@link #under}} The list is empty if claims are
-     * disabled. The result is unavailable if Quorate cannot determine whether claims are enabled.
+     * disabled. If Quorate cannot determine whether claims are enabled, the result is unavailable (it has no list).
      */
     public Observed<List<Claim>> observe() {
         try {
@@ -227,8 +227,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Revokes another holder's claim. Others can take the claim immediately. If the former holder is still running, it notices within 5 s
-     * and stops.
+     * Revokes another holder's claim. Others can claim the same nodes or role immediately. If the former holder is still running, it
+     * notices within 5 s and stops.
      *
      * @param id from {@link Claim#id()}
      * @return {@code false} if there is no live claim with this id
@@ -242,8 +242,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Internal, public only for Quorate's runs: checks that the claims that were passed to {@link #under} are still held. A run calls this
-     * method while it has no claim of its own.
+     * Internal use only. This method is public because Quorate's runs need it. The method checks that the claims that were passed to
+     * {@link #under} are still held. A run calls this method while it has no claim of its own.
      *
      * @throws ClaimException if one of those claims is lost
      */
@@ -251,7 +251,7 @@ public final class Claims implements AutoCloseable {
         parents.forEach(HeldClaim::requireHeld);
     }
 
-    /** Internal, public only for Quorate's runs: what a run is about to do with its nodes. */
+    /** Internal use only. This enum is public because Quorate's runs need it. The enum says what a run is about to do with its nodes. */
     public enum Work {
         /** Changes the nodes or their replicas. Conflicts with claims on the same nodes. */
         CHANGE,
@@ -264,7 +264,7 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * Internal, public only for Quorate's runs: takes the claim of a run, if claims are enabled.
+     * Internal use only. This method is public because Quorate's runs need it. If claims are enabled, the method takes a run's claim.
      *
      * @param work what the run is about to do
      * @param nodeIds the ids of the affected nodes; empty for the whole cluster

@@ -19,7 +19,8 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a client, each with its reason. They combine a preset with the caller's own settings. Get an instance from
+ * The settings of a client, each with its reason. They combine a preset with the caller's own settings. A preset is a set of recommended
+ * settings, tuned for one goal. An audit checks the settings for mistakes, such as values that can lose data. Get an instance from
  * {@link ProducerPreset}, {@link ConsumerPreset}, {@link AdminPreset} or {@link StreamsPreset}.
  *
  * <p>Immutable. Secrets are never shown by {@link #explain()}, {@link #toString()} or the {@code toString} of {@link #asMap()}.
@@ -133,9 +134,8 @@ public final class ClientConfig {
     }
 
     /**
-     * Audits the settings against the preset's goal. If a cluster state was passed to the builder, the cluster is audited too.
-     *
-     * @return the report; an unmodified preset has no errors
+     * {@return the result of auditing the settings against the preset's goal} If a cluster state was passed to the builder, the cluster is
+     * audited too. An unmodified preset has no errors.
      */
     public AuditReport audit() {
         ClientAudit.Builder audit = ClientAudit.builder(role).goal(goal);

@@ -151,11 +151,9 @@ public final class ClientConfigFile {
     }
 
     /**
-     * Returns the client roles that the file configures. For an application's file, these are the roles that have settings of their own.
-     * For a plain Kafka client file, the role is inferred from the keys.
-     *
-     * @return the roles; empty if no role can be inferred. That happens if the file has only keys that all clients share, or if the file
-     *     mixes the keys of several roles
+     * {@return the client roles that the file configures} For an application's file, these are the roles that have settings of their own.
+     * For a plain Kafka client file, the role is inferred from the keys. If no role can be inferred, the list is empty. That happens if the
+     * file has only keys that all clients share, or if the file mixes the keys of several roles.
      */
     public List<ClientRole> roles() {
         return clients.roles();

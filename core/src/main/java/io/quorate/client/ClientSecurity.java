@@ -36,9 +36,7 @@ public final class ClientSecurity {
     }
 
     /**
-     * Uses TLS without client authentication. The JDK's default trust store applies unless {@link #trusting} is called.
-     *
-     * @return the settings
+     * {@return settings for TLS without client authentication} The JDK's default trust store applies unless {@link #trusting} is called.
      */
     public static ClientSecurity tls() {
         Map<String, Object> settings = new LinkedHashMap<>();

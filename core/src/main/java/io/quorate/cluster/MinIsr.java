@@ -69,7 +69,8 @@ public final class MinIsr {
      * Checks whether the cluster omits {@code min.insync.replicas} from a topic's configs, as Redpanda does.
      *
      * @param topic the topic name
-     * @return a {@link Gap} if the topic's configs were read and do not include {@code min.insync.replicas}; otherwise empty
+     * @return a {@link Gap} (a description of missing data) if the topic's configs were read and do not include
+     *     {@code min.insync.replicas}; otherwise empty
      */
     public Optional<Gap> unreported(String topic) {
         ConfigSet configs = topics.get(topic);

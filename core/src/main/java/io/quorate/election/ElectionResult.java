@@ -86,11 +86,10 @@ public final class ElectionResult implements OperationResult {
     }
 
     /**
-     * Returns the committed offsets that are greater than the {@link #endOffsets()}. The groups that committed these offsets have read
-     * records that are now lost. Reset their offsets, because the groups could otherwise skip new records. A group or an end offset that
-     * could not be read is reported as a {@link Gap}. Such a failed read does not make the election a failure.
-     *
-     * @return the committed offsets by group id; none after a preferred election
+     * {@return the committed offsets that are greater than the {@link #endOffsets()}, by group id} The groups that committed these offsets
+     * have read records that are now lost. Reset their offsets, because the groups could otherwise skip new records. A group or an end
+     * offset that could not be read is reported as a {@link Gap}. Such a failed read does not make the election a failure. After a
+     * preferred election, the map is empty.
      */
     public Observed<Map<String, Map<TopicPartition, Long>>> commitsBeyondEnd() {
         return beyondEnd;

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Quorate detected the problem before a broker did.
  *
  * <p>If a group is still active, the cause is a {@code GroupNotEmptyException}. If the caller has not accepted a risk of the change, the
- * cause is a {@link ConsentRequiredException}. If a plan is stale, the cause is an {@link OutdatedPlanException}. If there are several such
- * failures, the first one is the cause. Rely only on the type of the cause. If Quorate refuses an operation for another reason, the cause
- * may be {@code null}.
+ * cause is a {@link ConsentRequiredException}. If the planned changes are out of date, the cause is an {@link OutdatedPlanException}. If
+ * there are several such failures, the first one is the cause. Rely only on the type of the cause. If Quorate refuses an operation for
+ * another reason, the cause may be {@code null}.
  */
 public abstract class KafkaOperationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -2,8 +2,8 @@
 package io.quorate.error;
 
 /**
- * A plan no longer matches the state of the cluster, or differs from the plan that was approved. Create and review a new plan. This
- * exception is attached as the cause of the operation's failure.
+ * A plan (the changes that an operation would make) no longer matches the state of the cluster, or differs from the plan that was approved.
+ * Create and review a new plan. This exception is attached as the cause of the operation's failure.
  */
 public final class OutdatedPlanException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

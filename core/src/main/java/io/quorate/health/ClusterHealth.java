@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The health of a cluster at one instant: a status and the findings behind it.
+ * The health of a cluster at one instant: a status and the findings behind it. A finding describes a problem, or data that could not be
+ * read. A result is <em>stale</em> if the observed state may be out of date.
  *
  * <pre>{@code
  * ClusterHealth health = quorate.health();
@@ -106,10 +107,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns whether the observed state may be out of date. If the controller quorum is lost, brokers keep reporting the last metadata
-     * that they received.
-     *
-     * @return {@code true} if the quorum could not be read or has no leader, or if no broker responded
+     * {@return whether the observed state may be out of date} If the quorum could not be read or has no leader, or if no broker responded,
+     * the result is {@code true}. If the controller quorum is lost, brokers keep reporting the last metadata that they received.
      */
     public boolean isStale() {
         return stale;
@@ -121,9 +120,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the findings grouped by root cause: the consequences of a failed broker are listed under that broker's finding.
-     *
-     * @return the causes, with the most severe first. Each finding appears once, either as a cause or as an effect
+     * {@return the findings grouped by root cause, with the most severe cause first} The consequences of a failed broker are listed under
+     * that broker's finding. Each finding appears once, either as a cause or as an effect.
      */
     public List<HealthCause> causes() {
         return HealthCause.of(findings);
@@ -146,9 +144,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns a human-readable report, which stays short regardless of the size of the cluster.
-     *
-     * @return a line for the status and a few lines for each finding
+     * {@return a human-readable report, with a line for the status and a few lines for each finding} The report stays short regardless of
+     * the size of the cluster.
      */
     public String describe() {
         boolean reached = findings.stream().noneMatch(SightFinding.Unreachable.class::isInstance);

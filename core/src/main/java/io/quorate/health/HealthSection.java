@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The sections of the cluster state that a health check uses. A {@link HealthPolicy} can ignore sections that are intentionally hidden from
- * the monitor.
+ * The sections of the cluster state that a health check uses. A section is one kind of data, such as the topic configs. If a section is
+ * intentionally hidden from the principal, the check's settings ({@link HealthPolicy}) can exclude that section.
  *
  * <p>Later releases may add constants.
  */

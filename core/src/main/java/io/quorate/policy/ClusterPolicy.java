@@ -9,13 +9,14 @@ import io.quorate.topic.TopicPolicies;
  * {@code Quorate.policy()} compares it with a cluster.
  *
  * @param topics the declared topics
- * @param access the declared ACLs, quotas and users. If the access policy {@linkplain io.quorate.topic.Ownership owns a name}, the policy
- *     manages all resources with that name. If {@code topics} declares no owned names, it inherits those of the access policy
+ * @param access the declared ACLs, quotas and users. Both {@code access} and {@code topics} can list {@linkplain io.quorate.topic.Ownership
+ *     owned names}: the names and prefixes of the resources that the policy manages. If {@code topics} lists no owned names, the owned
+ *     names of {@code access} apply to topics too
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
     /**
-     * Creates a policy. If an existing topic has an {@linkplain io.quorate.topic.Ownership owned name} but is not declared, the topic
-     * violates the policy. See {@link TopicPolicies#exactFor}.
+     * Creates a policy. If an existing topic matches a {@linkplain io.quorate.topic.Ownership name or prefix that the policy manages}, the
+     * policy must declare that topic. Otherwise, the topic violates the policy. See {@link TopicPolicies#exactFor}.
      */
     public ClusterPolicy {
         topics = topics.exactFor(access.owned());

@@ -47,9 +47,9 @@ public interface Plan {
 
     /**
      * Checks that this plan matches an approved plan. The two plans must make the same changes from the same starting values, and this plan
-     * must have no new risk. However, this plan may also include a change that was pending in the approved plan. A change is pending if it
-     * was left out only because its risk had not been accepted, or because the affected group still had running consumers. If this plan
-     * includes a pending change, the check still passes, although the fingerprints differ.
+     * must have no new risk. There is one exception. The approved plan may have left out a change only because the caller had not accepted
+     * the change's risk, or because the affected group still had running consumers. If this plan includes such a change, the check still
+     * passes, although the fingerprints differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
      * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than

@@ -8,7 +8,10 @@ import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Thrown when a plan differs from the approved plan because the cluster or the input has changed. Nothing was applied. */
+/**
+ * Thrown when a plan (the changes that an operation would make) differs from the approved plan because the cluster or the input has
+ * changed. Nothing was applied.
+ */
 public final class PlanChangedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

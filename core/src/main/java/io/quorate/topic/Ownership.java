@@ -9,9 +9,10 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * The resource names that a declaration manages. A declaration is, for example, a policy file. The resources are topics, groups,
- * transactional ids and users. If a resource has an owned name but is not declared, it is reported as a difference. Resources with other
- * names are never removed, and the declaration's topic patterns and topic rules do not apply to them.
+ * The resource names that a declaration manages. These names are called <em>owned</em> names. A declaration, such as a policy file,
+ * describes the desired state of resources. The resources are topics, groups, transactional ids and users. If an existing resource matches
+ * an owned name but is not declared, Quorate reports a difference between the cluster and the declaration. Resources with other names are
+ * never removed, and the declaration's topic patterns and topic rules do not apply to them.
  *
  * @param names the owned names. Each entry is a literal name, a prefix followed by {@code *}, or {@code *} for the whole cluster
  */

@@ -2,8 +2,9 @@
 package io.quorate.topic;
 
 /**
- * The risk of changing a resource to match its declaration. The risk determines which {@link Mode} is required to make the change, and
- * whether you must accept the risk with a {@link TopicConsent}.
+ * The risk of a change to a resource, such as a topic. Typically, the change makes the resource match a policy, which declares the desired
+ * state. The risk determines which {@link Mode} (the set of allowed changes) you need, and whether you must accept the risk with a
+ * {@link TopicConsent}.
  */
 public enum Risk {
     /** Nothing to fix. For example, a config is not set on the topic, but the broker default equals the declared value. */
@@ -13,8 +14,9 @@ public enum Risk {
     /** Keys map to different partitions, so per-key ordering is lost across the change. */
     ORDERING("maps keys to different partitions"),
     /**
-     * The topic may lose records that its current configs retain. This risk also covers adding partitions to a keyed topic. Adding
-     * partitions deletes nothing, but permanently separates a key's new records from its old ones.
+     * The topic may lose records that its current configs retain. This risk also covers adding partitions to a topic that is compacted, or
+     * whose policy declares that per-key order matters. Adding partitions deletes nothing, but permanently separates a key's new records
+     * from its old ones.
      */
     DATA_LOSS("may delete records that are currently retained"),
     /** Fewer failures are tolerated after the change. */

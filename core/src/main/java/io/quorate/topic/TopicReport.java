@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
- * A report of every difference between the topics of a cluster and their declarations. Each difference is called a <i>drift</i>.
+ * A report of every difference between the topics of a cluster and the desired state that you declared for those topics. Each difference is
+ * called a <i>drift</i>.
  *
  * <pre>{@code
  * TopicReport report = quorate.topics().observe(policies);
@@ -95,7 +96,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
     }
 
     /**
-     * Checks a step against Apache Kafka's limits, without calling the brokers.
+     * Checks a step (one planned change to one topic) against Apache Kafka's limits, without calling the brokers.
      *
      * @param step a step planned from this report
      * @return why Kafka would reject it; empty if no reason is known

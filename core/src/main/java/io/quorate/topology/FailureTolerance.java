@@ -15,8 +15,8 @@ import java.util.TreeSet;
 /**
  * The failures that a cluster tolerates. Results assume the worst combination of failed nodes, and describe the partition that is affected
  * most. This worst case is realistic, because a topic with enough partitions will have a partition with replicas on exactly the failed
- * nodes. The calculation assumes that topics use the topology's defaults, and that Kafka spreads replicas over racks as evenly as the rack
- * sizes allow.
+ * nodes. The calculation assumes that topics use the defaults of the topology (the declared layout of the cluster), and that Kafka spreads
+ * replicas over racks as evenly as the rack sizes allow.
  *
  * <ol>
  *   <li>Writes with {@code acks=all} continue while each partition keeps {@code min.insync.replicas} of its replicas. If a broker is lost,

@@ -4,11 +4,14 @@ package io.quorate.backup.cutover;
 import io.quorate.result.Finding;
 
 /**
- * A violation of a cutover rule, or data that could not be read. In a report, a finding has the level of its {@link CutoverItem}.
+ * A violation of a cutover rule, or data that could not be read. A cutover switches clients from a cluster to its mirror, and each rule is
+ * a precondition for that switch. A {@link CutoverItem} holds the findings of one rule. In the result of a cutover check, each finding has
+ * the same severity level as the item that holds it.
  *
  * @param subject the affected resource, for example {@code group billing in orders-3}
  * @param seen what was observed, including the actual values
- * @param remedy what to do about it; starts with {@code Optional:} if the item is {@linkplain CutoverItem.Accepted accepted}
+ * @param remedy what to do about the finding. If the caller {@linkplain CutoverItem.Accepted accepted} that the rule cannot be verified,
+ *     the text starts with {@code Optional:}
  */
 public record CutoverFinding(String subject, String seen, String remedy) implements Finding {
     // The record is released and cannot get a component for the level, so the remedy carries it.

@@ -30,8 +30,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Internal, public only for another package of Quorate: reads the state of the target cluster for a restore. It changes nothing in the
- * cluster. Thread-safe.
+ * Internal use only. This class is public because another Quorate package needs it. The class reads the state of the target cluster, to
+ * which a backup will be restored. It changes nothing in the cluster. Thread-safe.
  */
 public final class RestoreObserver {
     private final ClusterExport export;

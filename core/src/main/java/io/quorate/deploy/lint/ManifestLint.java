@@ -22,14 +22,14 @@ import java.util.OptionalInt;
  *       mounted file.
  *   <li>Values that are not in the files (secrets, shell variables, files that were not passed) are unknown, and are never
  *       reported as errors.
- *   <li>Any input that may define a Kafka node but could not be interpreted is listed in {@link LintReport#unreadable()}, and the report is
- *       then not clean.
+ *   <li>Any input that may define a Kafka node but could not be interpreted is listed in {@link LintReport#unreadable()}, and
+ *       {@link LintReport#isClean()} then returns {@code false}.
  * </ol>
  *
  * <p>The services in a Compose file are grouped into clusters by the controllers or the ZooKeeper ensemble that they are configured to use,
  * so one file can contain several clusters. If one of these clusters has fewer brokers than its replication factor, the services were
- * probably meant to form one cluster. The linter then checks them as one cluster and reports an error, unless each cluster has its own
- * cluster id.
+ * probably meant to form one cluster. The linter then checks the services as one cluster and reports an error. However, if each cluster has
+ * its own cluster id, the linter still checks the clusters separately.
  *
  * <p>The linter reports a problem with ports or node placement only if the files prove the mistake. {@link LintRule#K05} reports a voter
  * whose port is missing from its Kubernetes Service. This check applies only if the Service is defined in the files and is not headless. If

@@ -32,8 +32,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds long-running and hanging transactions. It changes nothing in the cluster; use {@link TransactionChanges} to abort transactions. The
- * search has three steps:
+ * Finds long-running and hanging transactions. A hanging transaction is open in a partition but not on its coordinator. This class changes
+ * nothing in the cluster; use {@link TransactionChanges} to abort transactions. The search has three steps:
  *
  * <ol>
  *   <li>An open transaction keeps the last stable offset below the high watermark. Both offsets are fetched for all partitions, at most
@@ -218,8 +218,8 @@ public final class OpenTransactions {
 
         /**
          * Reports every transaction that has been open for this long, including healthy ones. By default, a transaction is reported only if
-         * it is older than {@link #LONGER_THAN_ALLOWED}. In that default case, an {@code ONGOING} transaction must also have exceeded its
-         * own {@code transaction.timeout.ms} by a minute.
+         * it is older than {@link #LONGER_THAN_ALLOWED}. If you do not call this method, an {@code ONGOING} transaction must also have
+         * exceeded its own {@code transaction.timeout.ms} by a minute.
          *
          * <p>The age of a hanging transaction is measured from the timestamp of its last record.
          *

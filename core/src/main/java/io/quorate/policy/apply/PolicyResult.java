@@ -10,7 +10,8 @@ import io.quorate.topic.PlanReport;
 import io.quorate.topic.apply.ReconcileResult;
 
 /**
- * The result of a reconciliation: the differences found between the cluster and its policy, the changes made and the remaining differences.
+ * The result of applying a policy, which declares a cluster's desired topics, ACLs, quotas and users. The result lists the differences
+ * found between the cluster and the policy, the changes made and the remaining differences.
  *
  * @param topics the result for topics
  * @param access the result for ACLs, quotas and users

@@ -13,7 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics that an application uses, as reported by a framework such as Spring. This is the input of {@link TopicReconciler#inspect}.
+ * The topics that an application uses, as reported by a framework such as Spring. This is the input of {@link TopicReconciler#inspect},
+ * which inspects those topics and warns of problems such as a missing topic.
  *
  * <pre>{@code
  * TopicUsage usage = TopicUsage.builder().consumes("orders").retries("orders", "orders-again").build();

@@ -12,11 +12,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Limits on how much data a reassignment run copies at the same time. The limits affect load and speed, but not safety.
+ * Limits on how much data a reassignment run copies at the same time. A run is one execution of a reassignment plan, and a move is the
+ * reassignment of one partition. The limits affect load and speed, but not safety.
  *
  * <p>By default, a throttled run has extra limits for large replicas, because a copy never finishes if its share of the throttle is below
- * the partition's write rate. A replica is large if copying it at the full throttle takes at least two seconds. If the executor's poll
- * interval is longer than two seconds, that interval is the threshold instead.
+ * the partition's write rate. A replica is large if copying it at the full throttle takes at least two seconds. If the run's poll interval
+ * is longer than two seconds, that interval is the threshold instead.
  *
  * <p>The run copies at most three large replicas to or from a broker at a time. With a throttle above 150 MB/s, the limit is instead one
  * large replica for each 50 MB/s. The run starts no further large copy on a broker while newly produced records use an eighth or more of
@@ -35,7 +36,8 @@ public final class AdmissionLimits {
     /**
      * The order in which a run starts equally urgent moves. If moves differ in urgency, the more urgent move starts first. A move is most
      * urgent if its partition has a replica on an offline broker or a failed disk, and the partition's ISR is at or below
-     * {@code min.insync.replicas}. A move is least urgent if its partition is under-replicated but has no such replica.
+     * {@code min.insync.replicas}. A move is least urgent if its partition is under-replicated but has no replica on an offline broker or a
+     * failed disk.
      */
     public enum Order {
         /** Small partitions move first, so that many moves finish early. */

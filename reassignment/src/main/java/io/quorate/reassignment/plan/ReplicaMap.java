@@ -14,7 +14,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The placement of replicas on brokers: the planner's model of a cluster, in compact arrays.
+ * The placement of replicas on brokers: a model of a cluster, in compact arrays. The planner computes reassignments from this model.
  *
  * <p>Each partition has a cluster-wide index; the indexes are assigned consecutively, topic by topic. Each replica has a slot, which is a
  * position in one array. The replicas of a partition have consecutive slots, with the preferred leader first. A slot holds the index of a

@@ -3,7 +3,7 @@ package io.quorate.reassignment.progress;
 
 import java.util.Locale;
 
-/** The state of a move, as it was last seen in the cluster. */
+/** The state of a move (the reassignment of one partition), as it was last seen in the cluster. */
 public enum MoveState {
     /** The move is waiting to start. */
     PENDING(false),
@@ -15,7 +15,7 @@ public enum MoveState {
     DONE(true),
     /**
      * Another client changed the partition's replicas. They match neither the original assignment nor an intermediate assignment on the way
-     * to the target. The run does not change the partition any further.
+     * to the target. Quorate does not change the partition any further.
      */
     DRIFTED(true),
     /** The partition's topic was deleted. */
@@ -23,8 +23,9 @@ public enum MoveState {
     /** The partition's topic was deleted and recreated. */
     SKIPPED_RECREATED(true),
     /**
-     * The move needs brokers that are offline. Either they hold the only replicas, or a rollback would return replicas to them. Start those
-     * brokers, and run the same plan again.
+     * The move cannot be completed, for one of three reasons. All of the partition's replicas are on offline brokers or failed disks. Or a
+     * rollback would move a replica back to such a broker or disk. Or the copy repeatedly ran out of disk space. Start the brokers or fix
+     * the disk problem, and run the same plan again.
      */
     IMPOSSIBLE(true),
     /** Kafka rejected the move with a permanent error. */
@@ -36,7 +37,7 @@ public enum MoveState {
         this.settled = settled;
     }
 
-    /** {@return whether this state is final} The run takes no further action on a move in a final state, even if the move failed. */
+    /** {@return whether this state is final} Quorate takes no further action on a move in a final state, even if the move failed. */
     public boolean isSettled() {
         return settled;
     }

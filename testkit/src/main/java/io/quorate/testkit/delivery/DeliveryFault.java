@@ -4,14 +4,14 @@ package io.quorate.testkit.delivery;
 /**
  * The built-in faults of a {@link DeliveryCheck}. Later releases may add constants.
  *
- * <p>A delivery check submits test {@linkplain Item items} to an application, injects these faults, and looks for the items in the
- * application's output.
+ * <p>A delivery check submits {@linkplain Item items} (units of test input, such as orders) to an application, injects these faults, and
+ * looks for the items in the application's output.
  */
 public enum DeliveryFault {
     /**
      * For each topic that is receiving writes, kills the leader of one partition. The followers are first frozen for a second, so that the
      * leader is likely to die with records that they have not replicated. If the check does not see another broker become the leader, the
-     * report says so.
+     * check notes that in its result.
      */
     KILL_LEADER,
     /** Kills the coordinator of each active consumer group. */
@@ -22,9 +22,9 @@ public enum DeliveryFault {
     FREEZE_BROKER,
     /**
      * Makes the cluster reject writes with {@code acks=all}. The check kills a broker. For each topic that is receiving writes, it also
-     * raises {@code min.insync.replicas} to the replication factor. The check fails if the ISR of an affected partition does not then
-     * shrink below {@code min.insync.replicas}. This requirement does not apply to a partition with only one replica, which goes offline
-     * instead. The check restores {@code min.insync.replicas} afterwards.
+     * raises {@code min.insync.replicas} to the replication factor. If an affected partition has several replicas, its ISR must then shrink
+     * below {@code min.insync.replicas}, or the check fails. An affected partition with only one replica goes offline instead. The check
+     * restores {@code min.insync.replicas} afterwards.
      */
     BELOW_MIN_ISR,
     /** Restarts all nodes, one at a time. */
@@ -40,8 +40,8 @@ public enum DeliveryFault {
      * processing and commit. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}.
      *
      * <p>The following two restrictions apply by default. Neither applies if you select this fault with {@link DeliveryCheck#faults}.
-     * First, the fault is skipped on a cluster that the test does not {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn own},
-     * because it could rewind the groups of other applications.
+     * First, if the test uses a {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn shared or existing cluster}, the check skips the
+     * fault. The fault could otherwise rewind the groups of other applications.
      *
      * <p>Second, the check skips any group that commits its offsets in a transaction that also writes records. If you use
      * {@code restartWith}, the group is skipped regardless of which topics the transaction writes to. If you use {@code application}, the
@@ -61,8 +61,8 @@ public enum DeliveryFault {
      * still accepted. If the application exits or stalls, the check restarts it.
      *
      * <p>If the check has no {@link DeliveryCheck#application}, this fault does not run by default. To run it, pass it to
-     * {@link DeliveryCheck#faults} and leave out {@link #CRASH_DURING_OUTAGE}. Passing {@code values()} does not run it in such a check,
-     * because that array includes {@code CRASH_DURING_OUTAGE}.
+     * {@link DeliveryCheck#faults} and leave out {@link #CRASH_DURING_OUTAGE}. If you select both faults without {@code application}, for
+     * example with {@code values()}, the check runs neither fault.
      */
     FAILED_SENDS,
     /**

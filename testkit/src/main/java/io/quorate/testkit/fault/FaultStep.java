@@ -4,9 +4,9 @@ package io.quorate.testkit.fault;
 import java.time.Duration;
 
 /**
- * One fault of a schedule.
+ * One fault of a {@link FaultSchedule}, which is a timed sequence of faults to inject into a test cluster.
  *
- * @param begin when the fault is injected, relative to the start of the run
+ * @param begin when the fault is injected, relative to the start of the schedule
  * @param lasts how long until it is undone
  * @param kind the kind of fault
  * @param nodeId the target node

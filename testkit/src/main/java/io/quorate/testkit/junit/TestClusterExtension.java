@@ -47,9 +47,8 @@ public final class TestClusterExtension implements BeforeAllCallback, AfterEachC
     }
 
     /**
-     * Returns the cluster.
+     * {@return the running cluster}
      *
-     * @return the running cluster
      * @throws IllegalStateException if called before the first test or after the last
      */
     public TestCluster cluster() {

@@ -2,9 +2,10 @@
 package io.quorate.testkit.load;
 
 /**
- * The records of a workload, counted by outcome.
+ * The records of a workload, counted by outcome. A workload is test traffic: its producers write records with sequence numbers, and its
+ * consumer group reads those records.
  *
- * @param sent records that were numbered and passed to a producer
+ * @param sent records that got a sequence number and were passed to a producer
  * @param acknowledged records that the broker acknowledged; in a transaction, the commit must be acknowledged too
  * @param aborted records in a transaction whose commit was never requested
  * @param unacknowledged records whose send failed or got no response, or whose commit is in doubt; they may or may not be in the log

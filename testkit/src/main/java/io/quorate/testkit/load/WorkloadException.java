@@ -4,8 +4,9 @@ package io.quorate.testkit.load;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a {@link Workload} or a delivery check cannot run. {@link WorkloadReport#throwIfNotClean()} also throws this exception if the
- * report is incomplete or contains an anomaly.
+ * Thrown when a {@link Workload} (test traffic that tracks every record) or a delivery check (a fault-injection test of an application)
+ * cannot run. {@link WorkloadReport#throwIfNotClean()} also throws this exception if the workload's results are incomplete or contain an
+ * anomaly, such as a lost record.
  */
 public class WorkloadException extends RuntimeException {
     private static final long serialVersionUID = 1L;

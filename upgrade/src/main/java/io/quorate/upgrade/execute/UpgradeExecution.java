@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A handle to a running upgrade, restart, rollback or migration. Use it to wait, pause, approve or abort. Thread-safe. */
+/** A handle to a run: one execution of an upgrade, restart, rollback or migration. Use it to wait, pause, approve or abort. Thread-safe. */
 public final class UpgradeExecution implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeExecution.class);
     private static final Duration DETACH_LIMIT = Duration.ofMinutes(2);
@@ -105,11 +105,13 @@ public final class UpgradeExecution implements AutoCloseable {
 
     /**
      * Stops executing an unfinished run. The restarts in progress are not completed, so nodes may be left down. If you start the same plan
-     * again with the same journal, the run brings those nodes back up and resumes. Does nothing if the run has ended.
+     * again with the same journal (the stored progress of the run), the run brings those nodes back up and resumes. Does nothing if the run
+     * has ended.
      *
      * <p>This method waits until the run has finished its current call to Kafka or to the
-     * {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, and has released ownership of the journal. After 2 minutes, it logs a warning
-     * and returns anyway. It does not wait if it is called from the run's own listener or lifecycle, or on an interrupted thread.
+     * {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} (which stops and starts nodes), and has released ownership of the journal. After
+     * 2 minutes, it logs a warning and returns anyway. It does not wait if it is called from the run's own listener or
+     * {@code BrokerLifecycle}, or on an interrupted thread.
      */
     @Override
     public void close() {

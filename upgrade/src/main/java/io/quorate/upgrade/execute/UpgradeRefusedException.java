@@ -11,10 +11,10 @@ import java.util.List;
 /**
  * Thrown when an upgrade, its finalization or its rollback is refused. Normally, nothing was changed.
  *
- * <p>In one case, the cluster is changed before the refusal. To resume a run whose config change sets secrets, such as passwords, the
- * caller must supply those secrets again. If a secret is missing, the nodes that the run had stopped are started before this exception is
- * thrown. A node whose update was interrupted or has failed stays down. {@link #reasons()} says which nodes were started and which stay
- * down.
+ * <p>In one case, the cluster is changed before the refusal. To resume an upgrade or restart whose config change sets secrets, such as
+ * passwords, the caller must supply those secrets again. If a secret is missing, Quorate first starts the nodes that it had stopped, and
+ * then throws this exception. A node whose update was interrupted or has failed stays down. {@link #reasons()} says which nodes were
+ * started and which stay down.
  */
 public final class UpgradeRefusedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

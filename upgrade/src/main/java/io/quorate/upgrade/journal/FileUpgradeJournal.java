@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * An {@link UpgradeJournal} that is stored in files. Each cluster has a subdirectory with a file that holds one numbered, checksummed
- * record per line. Each record is flushed to disk before the upgrade takes the step that the record describes. If a crash truncated the
- * last line, that line is ignored, and the next process that opens the journal removes it. Any other corruption is an error.
+ * An {@link UpgradeJournal} that is stored in files. A journal holds the state that an upgrade needs to resume after a crash. Each cluster
+ * has a subdirectory with a file that holds one numbered, checksummed record per line. Each record is flushed to disk before the upgrade
+ * takes the step that the record describes. If a crash truncated the last line, that line is ignored, and the next process that opens the
+ * journal removes it. Any other corruption is an error.
  *
  * <p>A lock on the file {@code lock} ensures that one process at a time owns a cluster's journal. The lock is released no matter how the
  * process exits. The file {@code token} contains the fencing token, a counter that each new owner increments. The directory must be on a

@@ -4,7 +4,7 @@ package io.quorate.upgrade.journal;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a journal cannot be read or written, or its contents are invalid. */
+/** Thrown when a journal (the stored progress of an upgrade) cannot be read or written, or its contents are invalid. */
 public final class JournalException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Restrictions and risks that a host's setup imposes on a restart. The text of each gives the problem and its remedy. Immutable. */
+/** Messages about the restrictions and risks that a host's setup imposes on a restart. Each gives a problem and its remedy. Immutable. */
 public final class HostLimits {
     /** A host without limits. */
     public static final HostLimits NONE = of(List.of(), List.of(), Map.of());

@@ -4,8 +4,8 @@ package io.quorate.upgrade.plan;
 import java.util.Objects;
 
 /**
- * The maximum number of nodes that may be down at the same time. Nodes that restart together form a wave. A wave has fewer nodes than the
- * maximum if {@link RestartGate} finds that stopping more nodes is unsafe.
+ * The maximum number of nodes that may be down at the same time. Nodes that restart together form a wave. If the safety check
+ * ({@link RestartGate}) finds that stopping more nodes is unsafe, a wave has fewer nodes than the maximum.
  *
  * @param maxNodes the maximum number of nodes per wave; must be at least 1
  * @param spread which nodes may share a wave

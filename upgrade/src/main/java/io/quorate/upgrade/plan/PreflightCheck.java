@@ -4,7 +4,7 @@ package io.quorate.upgrade.plan;
 import java.util.Locale;
 
 /**
- * The checks that are made before an upgrade starts.
+ * The checks that are made before an upgrade starts. To <em>override</em> a check is to accept its failure in the upgrade request.
  *
  * <p>Later releases may add constants.
  */
@@ -56,7 +56,8 @@ public enum PreflightCheck {
     /** Lists the upgrade's assumptions that cannot be verified through the Kafka protocol. */
     ASSUMPTIONS,
     /**
-     * The {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} can read the status of every node, and every host has the target release.
+     * The {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, which stops and starts nodes, can read the status of every node, and every
+     * host has the target release.
      */
     HOSTS,
     /**

@@ -47,7 +47,7 @@ public record Roll(Purpose purpose, Optional<KafkaVersion> version, ConfigChange
         waves = List.copyOf(waves);
     }
 
-    /** {@return the steps of all waves, in the order of the plan} */
+    /** {@return the node restarts of all waves, in the order of the plan} */
     public List<NodeStep> steps() {
         return waves.stream().flatMap(wave -> wave.steps().stream()).toList();
     }

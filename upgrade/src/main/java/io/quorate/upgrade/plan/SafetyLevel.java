@@ -15,8 +15,7 @@ public enum SafetyLevel {
     READY_FOR_REQUESTS,
     /**
      * Every partition that currently accepts {@code acks=all} writes must continue to accept them. A partition that is already under min
-     * ISR does not block the stop, provided that it keeps a leader. This applies even if the partition has a replica on a node that is
-     * being stopped.
+     * ISR does not block the stop, provided that it keeps a leader. That partition may even have a replica on a node that is being stopped.
      */
     HEALTHY_PARTITIONS_STAY_HEALTHY,
     /**

@@ -25,8 +25,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The inputs of an upgrade plan: the cluster state, and information about the cluster's nodes and clients. Information about hosts is
- * available only if the cluster was observed with a {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}. Immutable.
+ * A survey holds the inputs for planning an upgrade: the cluster state, and information about the cluster's nodes and clients. Information
+ * about hosts is available only if the cluster was observed with a {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}. That object,
+ * called the <em>lifecycle</em> on this page, stops, updates and starts the nodes. Immutable.
  */
 public final class UpgradeSurvey {
     private final ClusterState state;
@@ -137,7 +138,7 @@ public final class UpgradeSurvey {
 
     /**
      * {@return for each node id, the reason why the target release cannot be installed, if there is one. The map is empty if the survey was
-     * made without a lifecycle or without a target}
+     * made without a lifecycle or without a target release}
      */
     public Map<Integer, Observed<Optional<String>>> installObstacles() {
         return installObstacles;
@@ -174,10 +175,9 @@ public final class UpgradeSurvey {
     }
 
     /**
-     * Returns the controllers that run with {@code zookeeper.metadata.migration.enable}. As long as any controller has this setting, the
-     * migration from ZooKeeper to KRaft is not finalized.
-     *
-     * @return their node ids. {@link Observed#gaps()} has an entry for each controller whose setting could not be read
+     * {@return the node ids of the controllers that run with {@code zookeeper.metadata.migration.enable}} As long as any controller has
+     * this setting, the migration from ZooKeeper to KRaft is not finalized. {@link Observed#gaps()} has an entry for each controller whose
+     * setting could not be read.
      */
     public Observed<Set<Integer>> migratingControllers() {
         return migratingControllers;

@@ -6,7 +6,7 @@ import io.quorate.upgrade.state.NodeState;
 import io.quorate.upgrade.state.RunPhase;
 import java.time.Instant;
 
-/** An event emitted by an upgrade, restart, rollback or migration. */
+/** An event emitted by a run, which is one execution of an upgrade, restart, rollback or migration. */
 public sealed interface UpgradeEvent {
     /** {@return the time of the event} */
     Instant at();

@@ -4,13 +4,13 @@ package io.quorate.upgrade.version;
 import java.util.Optional;
 
 /**
- * The detected Kafka version of one node. Quorate never guesses a version. If a node's version is unknown, a plan can still be made, but no
- * feature level is finalized.
+ * The detected Kafka version of one node. Quorate never guesses a version. If a node's version is unknown, an upgrade can still be planned,
+ * but no feature level is finalized.
  *
  * @param nodeId the node
  * @param line the minor release, or empty if unknown
- * @param exact the release with its patch number, if known. The {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} may report the patch
- *     number, but the Kafka protocol does not
+ * @param exact the release with its patch number, if known. The {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, which stops and
+ *     starts the nodes, may report the patch number, but the Kafka protocol does not
  * @param evidence how the version was determined, or why it is unknown
  */
 public record DetectedVersion(int nodeId, Optional<ReleaseLine> line, Optional<KafkaVersion> exact, String evidence) {

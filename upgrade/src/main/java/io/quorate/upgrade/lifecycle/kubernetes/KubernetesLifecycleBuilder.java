@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link KubernetesLifecycle}.
+ * Builds a {@link KubernetesLifecycle}, which updates and restarts Kafka nodes that run in StatefulSets.
  *
  * <p>Not thread-safe.
  */
@@ -118,9 +118,8 @@ public final class KubernetesLifecycleBuilder {
     }
 
     /**
-     * Builds the lifecycle without contacting the API server.
+     * {@return a new {@link KubernetesLifecycle}} This method does not contact the API server.
      *
-     * @return the lifecycle
      * @throws IllegalStateException if no StatefulSet was added
      */
     public KubernetesLifecycle build() {

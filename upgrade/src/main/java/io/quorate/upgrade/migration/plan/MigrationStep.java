@@ -7,8 +7,8 @@ import io.quorate.upgrade.migration.state.MigrationSigns;
 import java.util.Optional;
 
 /**
- * The steps that take a migration from one phase to the next. The next step depends only on the state of the cluster, so if the upgrade
- * coordinator is killed at any point, a new one can continue the migration.
+ * The steps that take a ZooKeeper-to-KRaft migration from one phase to the next. The next step depends only on the state of the cluster. If
+ * the process that runs the migration is killed at any point, a new process can therefore continue the migration.
  */
 public enum MigrationStep {
     /** Controllers get their settings, their storage is formatted, and they start. */
