@@ -55,7 +55,8 @@ public final class QuorateConnector {
     }
 
     /**
-     * Declares that the principal may describe every topic; see {@link Quorate.Builder#assumeAllTopicsVisible()}.
+     * If Quorate cannot verify that the principal may describe every topic, this option makes Quorate assume that permission. See
+     * {@link Quorate.Builder#assumeAllTopicsVisible()}.
      *
      * @return this connector
      */

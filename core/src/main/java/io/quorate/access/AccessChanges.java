@@ -22,24 +22,24 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
- * The planned ACL and quota changes, and the differences that will not be fixed, with the reasons.
+ * A plan to make a cluster's ACLs and quotas match those that a policy declares. A violation is a difference from the policy that requires
+ * action. If the plan does not fix a violation, the plan gives the reason.
  *
- * <p>The list that {@link #steps()} returns also records the ACLs and {@linkplain AccessConsent consents} that the plan relies on. If you
- * build a plan from a filtered or copied list, this information is lost. {@link #waiting} then checks the steps only against each other,
- * and assumes that you have given every consent.
+ * <p>The list that {@link #steps()} returns also records the ACLs and {@linkplain AccessConsent consents} that the plan relies on. A
+ * consent is your acceptance of a risk. If you build a plan from a filtered or copied list, the recorded ACLs and consents are lost.
+ * {@link #waiting} then checks the steps only against each other, and assumes that you have given every consent.
  *
- * <p>While the plan is being applied, a principal may have only its earlier permissions and the permissions that the policy declares. This
- * rule takes wildcard principals and hosts, prefixes and implied operations into account. The rule is checked during planning, and again
- * before each write:
+ * <p>While the plan is being applied, a principal must not gain any permission that the policy does not declare. This rule takes wildcard
+ * principals and hosts, prefixes and implied operations into account. The rule is checked during planning, and again before each write:
  *
  * <ul>
- *   <li>If the policy declares DENY ACLs that restrict a new ALLOW, they must exist before the ALLOW is created. If a creation fails,
- *       nothing is removed.
- *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, they must exist before the old ALLOW is removed.
- *   <li>If the policy declares DENY ACLs that replace an old DENY, they must exist before the old DENY is removed. Any undeclared ALLOW
- *       that the old DENY restricts must be removed first. If such an ALLOW is on a resource that the policy does not
- *       {@linkplain io.quorate.topic.Ownership own}, the old DENY stays, and is reported as undeclared. If you want to keep that DENY,
- *       declare it in the policy. If you want that DENY to be removed, declare an ALLOW for the denied access.
+ *   <li>If the policy declares DENY ACLs that restrict a new ALLOW, those DENY ACLs must exist before the ALLOW is created. If a creation
+ *       fails, nothing is removed.
+ *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, the new ACLs must exist before the old ALLOW is removed.
+ *   <li>If the policy declares DENY ACLs that replace an old DENY, the new ACLs must exist before the old DENY is removed. Any undeclared
+ *       ALLOW that the old DENY restricts must be removed first. If such an ALLOW is on a resource that the policy does not
+ *       {@linkplain io.quorate.topic.Ownership manage exclusively}, the old DENY stays, and is reported as undeclared. If you want to keep
+ *       that DENY, declare it in the policy. If you want that DENY to be removed, declare an ALLOW for the denied access.
  *   <li>If {@code allow.everyone.if.no.acl.found} is set or cannot be read, a resource without ACLs may be open to everyone. The last
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If no ACLs are
  *       declared, the removal needs a consent for the resource.
@@ -80,7 +80,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     /**
-     * Finds the steps that are not yet safe to apply, because another step is pending or the cluster has changed since planning. An ACL
+     * Finds the steps that are not yet safe to apply, because another step is not done or the cluster has changed since planning. An ACL
      * step is unsafe if it would grant access that neither the existing ACLs nor the policy grant. A quota step is unsafe if it would
      * tighten a limit without your consent.
      *
@@ -107,7 +107,7 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     /**
      * Reports the planned action, the reason and the risk for each difference.
      *
-     * @param report the report that the changes were planned from
+     * @param report the differences between the cluster and the policy, from which this plan was made
      * @param outcomes the outcomes of finished steps, with any details; other steps are reported as planned
      * @return an entry for each difference, for a {@link PlanReport}
      */

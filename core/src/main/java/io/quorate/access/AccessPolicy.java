@@ -72,7 +72,7 @@ public final class AccessPolicy {
         return owned;
     }
 
-    /** {@return whether the policy declares and owns nothing} */
+    /** {@return whether the policy declares no ACLs, quotas or users, and manages no names exclusively} */
     public boolean isEmpty() {
         return grants.isEmpty()
                 && quotas.isEmpty()
@@ -130,7 +130,7 @@ public final class AccessPolicy {
         /**
          * Adds ACLs for a principal. Several grants for one principal are combined.
          *
-         * @param grant the grant
+         * @param grant the principal and its permissions
          * @return this builder
          */
         public Builder grant(AccessGrant grant) {
@@ -182,7 +182,7 @@ public final class AccessPolicy {
 
         /**
          * Sets the names of the resources, users and clients that this policy manages exclusively. Undeclared ACLs and quotas can be
-         * removed only if they apply to one of these names. By default, the policy owns no names.
+         * removed only if they apply to one of these names. By default, there are no such names.
          *
          * @param names the names
          * @return this builder

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/** The changes that a {@link ConfigUpdate} would make, with their risks. No method shows a sensitive value. Immutable. */
+/** The planned changes to one resource's configs, with risks such as data loss. No method shows a sensitive value. Immutable. */
 public final class ConfigPlan implements Plan {
     private static final int SHOWN = 10;
 
@@ -89,8 +89,8 @@ public final class ConfigPlan implements Plan {
         }
 
         /**
-         * {@return the name that the config has on the {@link #subject()}} For example, a change to a broker's {@code log.retention.ms} has
-         * the key {@code retention.ms} on a topic.
+         * {@return the name that the config has on the {@link #subject()}} For example, the broker config {@code log.retention.ms} is named
+         * {@code retention.ms} on a topic.
          */
         public String key() {
             return key;

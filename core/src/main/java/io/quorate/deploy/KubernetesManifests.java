@@ -14,15 +14,16 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Generates the Kubernetes manifests of a topology. There is one StatefulSet for each combination of role and rack. The manifests also
- * contain a headless Service for the nodes, a Service for clients, disruption budgets and network policies.
+ * Generates the Kubernetes manifests of a topology, which is the declared layout of a cluster. There is one StatefulSet for each
+ * combination of role and rack. The manifests also contain a headless Service for the nodes, a Service for clients, disruption budgets and
+ * network policies.
  *
  * <p>Node ids are written into the files, not computed at startup: each pod has its own Kafka properties file, named after the pod. Pods
  * are replaced only when they are deleted ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
  *
- * <p>If the topology results from {@link ClusterTopology#changeFrom}, each added node has a StatefulSet of its own. If the change removes
- * nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet. Applying the file
- * makes Kubernetes stop the pods of the removed nodes.
+ * <p>If the topology changes an existing cluster ({@link ClusterTopology#changeFrom}), each added node has a StatefulSet of its own. If the
+ * change removes nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet.
+ * Applying the file makes Kubernetes stop the pods of the removed nodes.
  *
  * <p>The pods meet the Pod Security Standard "restricted". They declare a CPU request, a memory request and a memory limit, which a
  * ResourceQuota may require. If the namespace has a quota on {@code limits.cpu}, also call {@link Builder#milliCpuLimit(int)}.
@@ -222,9 +223,8 @@ public final class KubernetesManifests {
         }
 
         /**
-         * Builds the manifests.
+         * {@return the manifests}
          *
-         * @return the manifests
          * @throws IllegalArgumentException if the CPU limit is below the request, a running node would move to a different pod, or a change
          *     removes a pod from the middle of a StatefulSet
          */

@@ -2,7 +2,7 @@
 package io.quorate.deploy;
 
 /**
- * A generated deployment file. The same topology always produces identical content.
+ * A generated deployment file. The same topology (declared cluster layout) always produces identical content.
  *
  * @param path its path, relative to the output directory
  * @param content its text

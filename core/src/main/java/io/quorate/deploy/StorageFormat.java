@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
  * formatted storage unchanged. The command fails if the storage was formatted for another cluster.
  *
  * <p>For a {@linkplain ClusterTopology#isForNewCluster() new cluster} with a dynamic quorum, the arguments name the initial voters, whose
- * directory ids are derived from the cluster id and the node id. For a topology that results from {@link ClusterTopology#changeFrom}, the
- * arguments name no voters. This prevents a node with empty storage from bootstrapping a second quorum.
+ * directory ids are derived from the cluster id and the node id. If the topology (the declared cluster layout) changes an existing cluster
+ * through {@link ClusterTopology#changeFrom}, the arguments name no voters. This prevents a node with empty storage from bootstrapping a
+ * second quorum.
  *
  * @param arguments the tool's arguments, excluding the SCRAM credentials
  * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Its password must also be passed to the tool. The

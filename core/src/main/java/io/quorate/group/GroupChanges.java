@@ -87,11 +87,11 @@ public final class GroupChanges {
      * Plans a reset. Changes nothing.
      *
      * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset.
-     * However, a time that is {@linkplain ResetRequest.Builder#outOfRange out of range} is refused by default. With
-     * {@link ResetTarget.Current} or {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already outside the log. The
-     * plan then includes a note about that offset.
+     * However, if the time is {@linkplain ResetRequest.Builder#outOfRange out of range}, for example in the future, the plan is refused by
+     * default. With {@link ResetTarget.Current} or {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already
+     * outside the log. The plan then includes a note about that offset.
      *
-     * <p>If a partition has no committed offset, its skipped offsets are counted from the log start offset.
+     * <p>If a partition has no committed offset, the plan counts the skipped offsets from the log start offset.
      *
      * <p>For a share group, Kafka reports how many records after the start offset are acknowledged, but does not report their offsets. The
      * plan assumes that the acknowledged records directly follow the start offset.
@@ -130,8 +130,8 @@ public final class GroupChanges {
 
     /**
      * Applies a plan. Nothing is written if the plan has problems, the group now has members, a committed offset has changed, or a target
-     * offset is no longer in the partition's log. {@link ResetTarget.Earliest} and {@link ResetRequest.OutOfRange#CLAMP} make one
-     * exception: if retention has deleted a target offset, the reset uses the log start offset instead.
+     * offset is no longer in the partition's log. One exception applies to {@link ResetTarget.Earliest} and
+     * {@link ResetRequest.OutOfRange#CLAMP}: if retention has deleted a target offset, the reset uses the log start offset instead.
      *
      * @param plan the plan
      * @return the offsets that were committed, and the reasons why the other offsets were not

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Health findings about cluster state that could not be read. */
+/** Findings (results of a health check) about cluster state that could not be read. */
 public sealed interface SightFinding extends HealthFinding {
     /**
      * No broker of the cluster answered.
@@ -121,8 +121,8 @@ public sealed interface SightFinding extends HealthFinding {
 
     /**
      * Some state is never available on this cluster: the Kafka release does not report it, kafka-clients is too old to request it, or the
-     * {@link HealthPolicy} ignores it. If all replicas of a topic are in sync and the principal is denied access to the topic's configs,
-     * this finding also reports those configs.
+     * health check's settings ({@link HealthPolicy}) exclude it. If the principal is not authorized to read a topic's configs and all
+     * replicas of that topic are in sync, this finding also lists those configs as unavailable.
      *
      * @param gaps the unavailable state
      * @param severity the severity of the finding, which is a warning if the health status depends on any of the unavailable state

@@ -6,11 +6,11 @@ import io.quorate.internal.text.Text;
 import java.util.Comparator;
 import java.util.List;
 
-/** Health findings about tiered storage. */
+/** Tiered storage problems that a health check found. */
 public sealed interface TieredStorageFinding extends HealthFinding {
     /**
-     * Segment uploads to remote storage are behind. The finding becomes a warning once the backlog prevents retention from deleting
-     * segments.
+     * Segment uploads to remote storage are behind. If the backlog prevents retention from deleting segments, the severity is
+     * {@code WARNING}. Otherwise, the severity is {@code INFO}.
      *
      * @param partitions the partitions that are behind, the worst first
      */

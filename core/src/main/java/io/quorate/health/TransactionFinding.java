@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Health findings about transactions. */
+/** Transaction problems that a health check found. */
 public sealed interface TransactionFinding extends HealthFinding {
     /**
      * Transactions are hanging: they are open, and no coordinator will complete them.

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
  * ClusterWatch.using(observer).await(ClusterConditions.brokersOnline(Set.of(1, 2, 3)), Duration.ofMinutes(2));
  * }</pre>
  *
- * <p>Observe only the sections that the conditions need. {@link Section#BROKER_CONFIGS} and {@link Section#LOG_DIRS} are read from each
- * broker, so a broker that has just died delays every poll by one call timeout until the broker is fenced.
+ * <p>Observe only the sections (parts of the cluster state) that the conditions need. {@link Section#BROKER_CONFIGS} and
+ * {@link Section#LOG_DIRS} are read from each broker, so a broker that has just died delays every poll by one call timeout until the broker
+ * is fenced.
  *
  * <p>Thread-safe.
  */

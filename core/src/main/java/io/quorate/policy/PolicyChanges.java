@@ -17,7 +17,8 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * The planned changes to a cluster, and the differences that will not be fixed, with the reasons.
+ * A plan to make a cluster match its policy, which declares topics, ACLs and quotas. A violation is a difference from the policy that
+ * requires action. If the plan does not fix a violation, the plan gives the reason.
  *
  * @param topics the topic changes, which are applied first
  * @param access the ACL and quota changes
@@ -31,7 +32,7 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
     /**
      * Reports the planned action, the reason and the risk for each difference.
      *
-     * @param report the report that the changes were planned from
+     * @param report the differences between the cluster and the policy, from which this plan was made
      * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain(PolicyReport report) {

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The risk of changing one config. Topic policies, {@code Quorate.configs()} and restores all use this assessment. This type is internal;
- * it is public only because another Quorate package uses it.
+ * The risk of changing one config. Quorate uses this assessment when it applies topic declarations, changes configs through
+ * {@code Quorate.configs()}, or restores a backup. This type is internal; it is public only because another Quorate package uses it.
  *
  * @param risk the risk category
  * @param reason the consequence of the change
@@ -21,7 +21,7 @@ import org.apache.kafka.common.config.ConfigResource;
 public record ConfigRisk(Risk risk, String reason) {
     static final String WARNING = "warning: ";
 
-    /** {@return the warning, if any, for a change that is unlikely to cause harm and so does not need the caller's consent} */
+    /** {@return the warning, if any, for a change that is unlikely to cause harm and therefore does not need your approval} */
     public Optional<String> warning() {
         return reason.startsWith(WARNING) ? Optional.of(reason.substring(WARNING.length())) : Optional.empty();
     }

@@ -4,7 +4,7 @@ package io.quorate.topic;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.text.Reasons;
 
-/** Thrown if topics are not as declared, so the application should not start. The message lists every violation with its remedy. */
+/** Thrown if topics violate your declarations. The application should not start. The message lists each violation and its remedy. */
 public final class TopicsViolatedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class TopicsViolatedException extends KafkaOperationException {
     /**
      * Creates the exception.
      *
-     * @param report the report with the violations
+     * @param report the differences between the declared topics and the cluster
      * @param details the violations, and why any attempt to fix them failed
      */
     public TopicsViolatedException(TopicReport report, String details) {
@@ -21,7 +21,7 @@ public final class TopicsViolatedException extends KafkaOperationException {
         this.report = report;
     }
 
-    /** {@return the report with the violations} */
+    /** {@return the differences between the declared topics and the cluster} */
     public TopicReport report() {
         return report;
     }

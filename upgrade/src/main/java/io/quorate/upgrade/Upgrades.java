@@ -43,9 +43,10 @@ import org.apache.kafka.clients.admin.Admin;
  * upgrades.finalizeUpgrade(plan).await(Duration.ofHours(1)).requireSuccess();     // feature levels; cannot be rolled back
  * }</pre>
  *
- * <p>A <i>run</i> executes a plan and records its progress in an {@link UpgradeJournal}. If your process dies, start your program again
- * with the same journal. The run then continues from the current state of the cluster. If you call {@link #start}, {@link #finalizeUpgrade}
- * or {@link #rollBack} again after that operation has completed, the call returns the earlier outcome and changes nothing.
+ * <p>A <i>run</i> executes a plan and records its progress in a durable log, the {@link UpgradeJournal}. If your process dies, start your
+ * program again with the same journal. The run then continues from the current state of the cluster. If you call {@link #start},
+ * {@link #finalizeUpgrade} or {@link #rollBack} again after that operation has completed, the call returns the earlier outcome and changes
+ * nothing.
  *
  * <p>Immutable and thread-safe: methods such as {@link #listener} return a modified copy.
  */
@@ -111,7 +112,8 @@ public final class Upgrades {
     }
 
     /**
-     * Makes a run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role.
+     * Makes a run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role (controller, broker or
+     * combined).
      *
      * @return a copy with this setting
      */
@@ -199,7 +201,7 @@ public final class Upgrades {
 
     /**
      * Starts or resumes the rolling phase, in which each node is stopped, updated and started in turn. This phase can be rolled back. If a
-     * run ends as {@code BLOCKED}, you can continue it by starting a plan with corrected settings.
+     * run cannot proceed safely, it ends as {@code BLOCKED}. You can then continue the run by starting a plan with corrected settings.
      *
      * @param plan the plan to run
      * @return the run, which continues in a background thread
@@ -273,7 +275,8 @@ public final class Upgrades {
 
     /**
      * Abandons the unfinished run, so that another plan can be started. The journal's
-     * {@linkplain io.quorate.upgrade.lifecycle.Fence fencing token} is not reset. No node is changed or started.
+     * {@linkplain io.quorate.upgrade.lifecycle.Fence fencing token}, which locks out the journal's earlier owners, is not reset. No node is
+     * changed or started.
      *
      * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run
@@ -286,9 +289,10 @@ public final class Upgrades {
     }
 
     /**
-     * Returns the migration of this cluster from ZooKeeper to KRaft, with the same lifecycle, journal and settings. Changes nothing.
+     * Returns the migration of this cluster from ZooKeeper to KRaft, with the same node adapter ({@link BrokerLifecycle}), journal and
+     * settings. Changes nothing.
      *
-     * @param request the new controllers, which the lifecycle must also be able to manage
+     * @param request the new controllers, which the node adapter must also be able to manage
      * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
      * @param zooKeeper access to the brokers' ZooKeeper; it must use the same chroot as the brokers
      * @return the migration, ready to be planned
@@ -307,7 +311,7 @@ public final class Upgrades {
                 zooKeeper);
     }
 
-    /** {@return a coordinator builder with this instance's settings, for advanced options; the coordinator accepts the same plans} */
+    /** {@return a builder with this instance's settings, on which you can set advanced options} The built object runs the same plans. */
     public RollingUpgradeCoordinator.Builder coordinatorBuilder() {
         return builder.get();
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The logs of a cluster, read twice to see whether they are still growing.
+ * The partition logs of a cluster, read twice to see whether they are still growing.
  *
  * @param between the interval between the two samples
  * @param partitions the logs by partition

@@ -4,7 +4,7 @@ package io.quorate.backup.execute;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.text.Reasons;
 
-/** A restore failed, or was not complete. */
+/** Thrown if the restore of a backup failed or was incomplete. */
 public final class RestoreException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Exposes the snapshots of a {@link HealthMonitor} as Micrometer meters, for Prometheus or any other Micrometer backend.
+ * Exposes a cluster's health as Micrometer meters, for Prometheus or any other Micrometer backend. A {@link HealthMonitor} polls the
+ * cluster, and each poll produces a snapshot.
  *
  * <ul>
  *   <li>A scrape reads all values from the latest snapshot, and never queries the cluster.

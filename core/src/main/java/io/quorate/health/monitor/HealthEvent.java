@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A change in a cluster, detected by comparing two polls. If a change is both made and undone between two polls, the monitor does not see
- * it. If an ISR or leader change lasts for a single poll, the monitor does not report it.
+ * A change that the health monitor detected by comparing two polls of a cluster. If a change is both made and undone between two polls, the
+ * monitor does not see it. If an ISR or leader change lasts for a single poll, the monitor does not report it.
  */
 public sealed interface HealthEvent {
     /** {@return the start time of the poll that detected the change; the change itself happened earlier} */
@@ -172,7 +172,7 @@ public sealed interface HealthEvent {
      * @param at when the change was detected
      * @param before the previous status
      * @param after the current status
-     * @param reasons a human-readable summary of the findings behind the current status
+     * @param reasons a human-readable summary of the problems that caused the current status
      */
     record StatusChanged(Instant at, HealthStatus before, HealthStatus after, String reasons) implements HealthEvent {
         @Override

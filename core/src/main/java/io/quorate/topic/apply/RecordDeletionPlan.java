@@ -110,8 +110,8 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     /**
-     * {@return the groups that have not consumed up to the new log start offset} The result is partial if some affected groups may be
-     * missing from the list.
+     * {@return the groups that have not consumed up to the new log start offset} If the list might omit some affected groups, the result is
+     * marked as partial.
      */
     public Observed<List<AffectedGroup>> groups() {
         return groups;
@@ -122,7 +122,7 @@ public final class RecordDeletionPlan implements Plan {
         return problems;
     }
 
-    /** {@return the consents that are needed to apply the plan: {@link Risk#DATA_LOSS} for each topic that loses records} */
+    /** {@return the risks that you must accept to apply the plan: {@link Risk#DATA_LOSS} for each topic that loses records} */
     public List<TopicConsent> requiredConsents() {
         return cuts.stream()
                 .filter(cut -> cut.deleted() > 0)
@@ -210,9 +210,10 @@ public final class RecordDeletionPlan implements Plan {
      * {@return the plan as a JSON object, which {@link RecordDeletion#restorePlan} reads back} The object has {@code clusterId},
      * {@code problems}, {@code cuts}, {@code groups}, {@code gaps} and {@code movesGroups}. Later releases may add fields.
      *
-     * <p>Each cut has {@code topic}, {@code partition}, {@code before}, {@code logStart}, {@code logEnd} and {@code deleted}. Each group
-     * has {@code groupId}, {@code topic}, {@code partition}, {@code unread} and {@code needsMove}. A group with a committed offset also has
-     * {@code commit}. Each gap describes something that could not be read, and has {@code subject}, {@code kind} and {@code cause}.
+     * <p>Each cut (a partition's offset range to delete) has {@code topic}, {@code partition}, {@code before}, {@code logStart},
+     * {@code logEnd} and {@code deleted}. Each group has {@code groupId}, {@code topic}, {@code partition}, {@code unread} and
+     * {@code needsMove}. A group with a committed offset also has {@code commit}. Each gap describes something that could not be read, and
+     * has {@code subject}, {@code kind} and {@code cause}.
      */
     @Override
     public String toJson() {

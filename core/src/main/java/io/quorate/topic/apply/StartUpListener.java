@@ -2,8 +2,8 @@
 package io.quorate.topic.apply;
 
 /**
- * Receives the progress of a start-up check that runs in the background. Exceptions from a listener are logged and
- * ignored.
+ * Receives the progress of a start-up check that runs in the background. The check compares the cluster with the topics that an application
+ * declares, and may fix differences. Exceptions from a listener are logged and ignored.
  */
 public interface StartUpListener {
     /**

@@ -4,7 +4,7 @@ package io.quorate.topic.apply;
 import java.time.Duration;
 import java.util.Objects;
 
-/** How a start-up check handles an unreachable cluster, or a topic that does not exist yet. */
+/** How to handle an unreachable cluster or a missing topic when an application checks its declared topics at start-up. */
 public sealed interface StartUpPolicy {
     /** {@return a policy that tries the check only once} */
     static StartUpPolicy failFast() {
@@ -14,8 +14,8 @@ public sealed interface StartUpPolicy {
     /**
      * Returns a policy that retries the check after failures that may be temporary, with exponential backoff and jitter.
      *
-     * <p>The check is retried while no broker responds, or while too few brokers are running for a new topic. In {@code VALIDATE}
-     * mode, it is also retried while a topic is missing. The pause between attempts ranges from 200 ms to 10 s.
+     * <p>The check is retried while no broker responds, or while too few brokers are running for a new topic. In {@code VALIDATE} mode,
+     * which changes nothing, the check is also retried while a topic is missing. The pause between attempts ranges from 200 ms to 10 s.
      *
      * @param timeout the time limit
      * @return the policy

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A start-up check of topics, either finished or running in the background.
+ * A start-up check that compares an application's declared topics with the cluster. The check has finished or runs in the background.
  *
  * <p>Thread-safe. Closing the check stops any retries in the background. Changes that were already made are not rolled back.
  */

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The steps that make a cluster meet a {@link DurabilityPolicy}, or the reasons why the plan is refused. Nothing has been changed yet.
+ * The steps that make a cluster meet a {@link DurabilityPolicy}, or the reasons why the plan is refused. The policy sets the replication
+ * factor, {@code min.insync.replicas} and the number of controllers. Nothing has been changed yet.
  *
  * <p>Immutable. Made by {@link DurabilityPlanner}.
  */
@@ -123,7 +124,7 @@ public final class DurabilityPlan implements Plan {
         return List.copyOf(moves);
     }
 
-    /** {@return the partitions whose preferred leader the run will elect} */
+    /** {@return the partitions whose preferred leader will be elected when the plan is executed} */
     public Set<TopicPartition> elections() {
         return elections(steps);
     }

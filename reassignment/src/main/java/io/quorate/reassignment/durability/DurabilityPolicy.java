@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. The default is {@code DurabilityPolicy.builder().build()}. It requires three controllers. For all topics, including
  * internal topics, it requires three replicas and {@code min.insync.replicas=2}.
  *
- * <p>The principal might not be authorized to describe every topic. A plan that retires a node or raises the default
- * {@code min.insync.replicas} affects all topics, so it is refused unless Quorate can confirm that all topics are visible. Any other plan
- * changes only the visible topics. If there could be a hidden topic to which the policy applies, the {@link DurabilityChecklist} reports
- * that the policy is not met.
+ * <p>A plan lists the steps that make a cluster meet the policy. The principal might not be authorized to describe every topic. If a plan
+ * retires (permanently removes) a node or raises the default {@code min.insync.replicas}, the plan affects all topics. Such a plan is
+ * refused unless Quorate can confirm that all topics are visible. Any other plan changes only the visible topics. If there could be a
+ * hidden topic to which the policy applies, the check of the cluster ({@link DurabilityChecklist}) reports that the policy is not met.
  *
- * <p>The planner must be able to read the broker configs and, with KRaft, the quorum. With ZooKeeper, a plan has no quorum steps.
+ * <p>Planning needs read access to the broker configs and, with KRaft, the quorum. With ZooKeeper, a plan has no quorum steps.
  */
 public final class DurabilityPolicy {
 
@@ -92,7 +92,7 @@ public final class DurabilityPolicy {
         return filtered ? Optional.of(covered(state).stream().map(Topic::name).toList()) : Optional.empty();
     }
 
-    /** {@return the controller endpoints that the cluster does not report, by node id} */
+    /** {@return the controller endpoints that were set with {@link Builder#controllerEndpoint}, by node id} */
     public Map<Integer, List<ControllerEndpoint>> controllerEndpoints() {
         return controllerEndpoints;
     }
@@ -208,9 +208,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets a controller's endpoint. If a controller is neither a voter nor a broker, you must set its endpoint, because the cluster
-         * reports only the endpoints of voters. If not set, the endpoint of a node that is not yet a voter is taken from its broker
-         * configs.
+         * Sets a controller's endpoint. By default, Quorate reads a voter's endpoint from the quorum, and any other node's endpoint from
+         * that node's broker configs. If a controller is neither a voter nor a broker, you must therefore set its endpoint.
          *
          * @param nodeId the controller's node id
          * @param endpoint its controller listener
@@ -249,9 +248,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Returns the policy.
+         * {@return the immutable policy}
          *
-         * @return an immutable policy
          * @throws IllegalArgumentException if the values are invalid or inconsistent; the message lists every problem
          */
         public DurabilityPolicy build() {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A handle to a running durability plan. Use the handle to wait for the run or to cancel it. Thread-safe. */
+/** A handle to a run, which executes a plan to make a cluster tolerate failures. Use it to await or cancel the run. Thread-safe. */
 public final class DurabilityExecution implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityExecution.class);
 
@@ -26,7 +26,7 @@ public final class DurabilityExecution implements AutoCloseable {
         this.completion = completion;
     }
 
-    /** {@return the id of the run, which stays the same when another process resumes it from the journal} */
+    /** {@return the id of the run, which stays the same when another process resumes it from the journal (its progress log)} */
     public String runId() {
         return runId;
     }

@@ -20,15 +20,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * The result of a reassignment run.
+ * The result of a run, which is the execution of a reassignment plan. Each move in the plan reassigns one partition.
  *
  * @param outcome how the run ended
  * @param progress the final progress of the moves between brokers. The number of moves between log dirs is in {@link #facts()}
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
  * @param facts observations of the cluster after the run, and warnings, for example that a broker has not confirmed a change to a throttle
  *     or a cordon ({@code cordoned.log.dirs})
- * @param owed the cleanup that is pending, such as a throttle on a broker that is down. The next run with the same journal does this
- *     cleanup, even if that run executes another plan
+ * @param owed the cleanup that remains to be done, such as removing a throttle from a broker that is down. The next run with the same
+ *     journal (the durable log of progress) does this cleanup, even if that run executes another plan
  * @param failure why the run failed or did not finish
  * @param timeline the progress over time, in at most 500 points
  * @param took how long the run took
@@ -45,7 +45,7 @@ public record ReassignmentResult(
         implements OperationResult {
     /** How a reassignment run ended. */
     public enum Outcome {
-        /** A final check of the cluster confirmed that the goal is met. Topics that were deleted during the run are ignored. */
+        /** A final check of the cluster confirmed that the plan's goal is met. Topics that were deleted during the run are ignored. */
         COMPLETED,
         /** The run finished, but the goal is not met. None of the run's moves is in flight. */
         INCOMPLETE,

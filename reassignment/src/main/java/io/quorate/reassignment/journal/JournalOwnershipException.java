@@ -4,7 +4,10 @@ package io.quorate.reassignment.journal;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when another run owns the cluster's journal. Nothing was written, and the caller must not modify the cluster. */
+/**
+ * Thrown when another run (an execution of a reassignment plan) owns the cluster's journal, which records progress for crash recovery.
+ * Nothing was written, and the caller must not modify the cluster.
+ */
 public final class JournalOwnershipException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

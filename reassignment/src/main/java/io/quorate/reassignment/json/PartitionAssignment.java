@@ -98,8 +98,8 @@ public final class PartitionAssignment {
      * is run with {@code --generate} or {@code --execute}.
      *
      * <p>If the input is the text that the tool printed, this method reads only the current assignment, and ignores any proposed
-     * assignment. If a proposal was ignored, a plan made from {@link #targets} includes a warning. If a proposal was ignored and the plan
-     * would change nothing, the plan is refused. To read both assignments, use {@link GeneratedAssignments}.
+     * assignment. If a proposal was ignored, a reassignment plan made from {@link #targets} includes a warning. If a proposal was ignored
+     * and the plan would change nothing, the plan is refused. To read both assignments, use {@link GeneratedAssignments}.
      *
      * @param in a stream in UTF-8, which is read to its end but not closed
      * @return the assignment

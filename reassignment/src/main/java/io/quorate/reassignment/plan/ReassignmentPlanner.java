@@ -19,8 +19,9 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Plans the moves that reach a goal. Each plan includes a lower bound on the number of moves: no plan can achieve the same balance with
- * fewer moves than that. By default, the planner spreads each topic's replicas and leaders over the brokers: see {@link PlacementStrategy}.
+ * Plans the replica moves that reach a goal, such as decommissioning a broker. Each plan includes a lower bound on the number of moves: no
+ * plan can achieve the same balance with fewer moves than that. By default, the planner spreads each topic's replicas and leaders over the
+ * brokers: see {@link PlacementStrategy}.
  *
  * <p>Planning is a pure function: the same cluster state and request always give the same plan, and nothing in the cluster is changed. This
  * class is thread-safe. {@link io.quorate.reassignment.Reassignments} reads the cluster, calls this planner, and runs the resulting plans.
@@ -38,7 +39,7 @@ public final class ReassignmentPlanner {
      * Plans from an observed cluster state. Required data that could not be read is reported as a problem in the plan, and is never
      * guessed. If a replica moves to a broker with stricter retention settings than the partition's leader, the plan reports only a
      * warning. The reason is that a cluster state does not show whether that broker would delete existing records. When the plan is
-     * executed, the run first checks whether any records would be deleted.
+     * executed, Quorate first checks whether any records would be deleted.
      *
      * @param state the observed brokers, topics and ongoing reassignments. Log dirs are also required, unless the goal only changes
      *     leaders. Topic configs are required if the goal changes the replication factor

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Builds a {@link ReplicaMap}. Add the topics in alphabetical order, and follow each topic with its partitions in order. Not thread-safe.
+ * Builds a {@link ReplicaMap}, which describes the placement of replicas on brokers. Add the topics in alphabetical order, and follow each
+ * topic with its partitions in order. Not thread-safe.
  *
  * <p>If a replica is on a broker that was not passed to {@link ReplicaMap#builder}, that broker is added as offline and without a rack.
  */

@@ -8,7 +8,7 @@ import io.quorate.reassignment.durability.DurabilityStep;
 import java.time.Duration;
 import java.util.List;
 
-/** An event in the execution of a {@link io.quorate.reassignment.durability.DurabilityPlan}. */
+/** An event in the execution of a {@link io.quorate.reassignment.durability.DurabilityPlan}, which makes a cluster tolerate failures. */
 public sealed interface DurabilityEvent {
     /** {@return the event as human-readable text} */
     String describe();
@@ -64,7 +64,7 @@ public sealed interface DurabilityEvent {
     }
 
     /**
-     * A step is waiting for conditions to be met. If a step fails, the run ends with a {@code StepWaiting} event that gives the cause.
+     * A step is waiting for conditions to be met. If a step fails, execution ends with a {@code StepWaiting} event that gives the cause.
      *
      * @param position the step and its position
      * @param missing the unmet conditions

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/** Something that happened while a reassignment plan was being executed. */
+/** An event in a run, which is the execution of a reassignment plan. Each move in the plan reassigns one partition. */
 public sealed interface ReassignmentEvent {
     /** {@return the event as human-readable text} */
     String describe();
@@ -18,7 +18,7 @@ public sealed interface ReassignmentEvent {
      * The run started or was resumed.
      *
      * @param moves how many moves the plan has
-     * @param resumed {@code true} if the run was found in the journal
+     * @param resumed {@code true} if the run was found in the journal, which records progress for crash recovery
      */
     record Started(int moves, boolean resumed) implements ReassignmentEvent {
         @Override

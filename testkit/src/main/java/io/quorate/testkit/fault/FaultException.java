@@ -3,7 +3,7 @@ package io.quorate.testkit.fault;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if a fault could not be injected or undone, or the cluster did not recover from it. */
+/** Thrown if a fault, such as a node crash, could not be injected or undone, or the cluster did not recover from it. */
 public final class FaultException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The result of running a fault schedule.
+ * The result of running a fault schedule, which is a reproducible series of random faults such as crashes. Each step injects one fault.
  *
  * @param seed the seed that reproduces the schedule
  * @param took the time from the start of the run until the cluster's final recovery

@@ -144,7 +144,7 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Returns a builder for network faults on a node's links.
+     * Returns a builder for network faults on a node's connections.
      *
      * @param target the node
      * @return the builder; nothing is injected until one of its fault methods is called

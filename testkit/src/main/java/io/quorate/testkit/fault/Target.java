@@ -4,7 +4,7 @@ package io.quorate.testkit.fault;
 import io.quorate.testkit.cluster.TestCluster;
 import org.apache.kafka.common.TopicPartition;
 
-/** Selects the node that a fault affects. The target is resolved to a node when the fault is injected. */
+/** Selects the node that a fault, such as a crash, affects. The target is resolved to a node when the fault is injected. */
 @FunctionalInterface
 public interface Target {
     /**

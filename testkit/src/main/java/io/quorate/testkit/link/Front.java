@@ -4,7 +4,7 @@ package io.quorate.testkit.link;
 import java.net.InetSocketAddress;
 
 /**
- * Internal, public only for another package of Quorate: a proxy port in front of a listener of a node.
+ * Internal record that describes a proxy port in front of a node's listener. It is public only because another Quorate package uses it.
  *
  * @param port the port that clients and other nodes connect to
  * @param nodeId the node behind the proxy, or {@link Link#ZOOKEEPER}

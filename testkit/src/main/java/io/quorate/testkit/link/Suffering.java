@@ -3,7 +3,7 @@ package io.quorate.testkit.link;
 
 import java.util.function.Predicate;
 
-/** Internal, public only for another package of Quorate: a handle to an active network fault. Thread-safe. */
+/** Internal handle to an active network fault. This class is public only because another Quorate package uses it. Thread-safe. */
 public final class Suffering implements AutoCloseable {
     private final LinkLoop loop;
     private final Predicate<Link> which;
@@ -23,7 +23,7 @@ public final class Suffering implements AutoCloseable {
         return condition;
     }
 
-    /** Removes the fault. Does nothing if the fault was already removed, or if the {@link Links} instance is closed. */
+    /** Removes the fault. Does nothing if the fault was already removed, or if the network proxies ({@link Links}) are closed. */
     @Override
     public void close() {
         loop.lift(this);

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * An error that a producer or a consumer of a {@link Workload} received, with the number of occurrences.
+ * An error that a producer or a consumer of a test load ({@link Workload}) received, with the number of occurrences.
  *
- * <p>Client errors are expected while brokers restart, and do not fail the workload. {@link RecordCounts} shows their effect on the
- * records.
+ * <p>Client errors are expected while brokers restart, and do not fail the workload. {@link RecordCounts} counts the records by outcome,
+ * and so shows the effect of the errors.
  *
  * @param client the name of the producer or group member
  * @param operation the operation that failed

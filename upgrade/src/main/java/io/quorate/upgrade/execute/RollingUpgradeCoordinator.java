@@ -29,8 +29,8 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Runs the plan of a rolling upgrade or restart. {@link io.quorate.upgrade.Upgrades} is the simpler entry point; this class exposes all
- * options.
+ * Coordinates a run, which executes the plan of a rolling upgrade or restart. {@link io.quorate.upgrade.Upgrades} is the simpler entry
+ * point; this class exposes all options.
  *
  * <pre>{@code
  * RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(quorate, nodes, journal)
@@ -47,9 +47,9 @@ import org.apache.kafka.clients.admin.Admin;
  *   <li>{@link #rollBack} restores the previous release and settings, as long as that is possible.
  * </ol>
  *
- * <p>Every step is recorded in the {@link UpgradeJournal} before it is taken. After a crash the same call with the same plan and journal
- * resumes the run. A second coordinator for the same cluster is refused. If another coordinator takes over the journal, the previous
- * coordinator can no longer change any node.
+ * <p>The coordinator records every step in a durable log, the {@link UpgradeJournal}, before it takes the step. After a crash, the same
+ * call with the same plan and journal resumes the run. A second coordinator for the same cluster is refused. If another coordinator takes
+ * over the journal, the previous coordinator can no longer change any node.
  *
  * <p>Thread-safe. The caller owns {@code Admin}, which must be able to reach the cluster while any one node is down.
  */
@@ -153,9 +153,9 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Returns the status of the cluster's latest run, even while another process is executing that run. Changes nothing.
+     * {@return the status of the cluster's latest run; empty if the journal has no run} This method also works while another process is
+     * executing that run. Changes nothing.
      *
-     * @return the status, or empty if the journal has no run
      * @throws io.quorate.observe.ClusterObservationException if no broker responds, so that the cluster id is unknown
      */
     public Optional<UpgradeStatus> status() {
@@ -239,9 +239,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long to wait for a restarted node whose log recovery or catch-up has stopped making progress. The default is 10 min. A
-         * separate timer with the same limit runs while the cluster's state cannot be read. If that timer expires, the run ends as
-         * {@code BLOCKED} and does not revert the node's update.
+         * Sets how long to wait for a restarted node whose log recovery or catch-up has stopped making progress. The default is 10 min.
+         * Time during which the cluster's state cannot be read is counted separately. If that time reaches the same limit, the run ends as
+         * {@code BLOCKED}, and the node keeps its new release and settings.
          *
          * @param value a positive duration
          * @return this builder
@@ -329,10 +329,10 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long the first node of each role runs before the others are restarted. By default, a restart or an upgrade to a patch
-         * release does not wait. For any other version change, the run waits up to 1 min for records to be written to the restarted node.
-         * If the node was restarted to change the inter-broker protocol or the message format, or to migrate between ZooKeeper and KRaft,
-         * the run waits for the full minute.
+         * Sets how long the first node of each role (controller, broker or combined) runs before the others are restarted. The default
+         * depends on the change. For a plain restart or a patch upgrade, the run does not wait. For any other version change, the run waits
+         * up to 1 min for records to be written to the restarted node. If the node was restarted to change the inter-broker protocol or the
+         * message format, or to migrate between ZooKeeper and KRaft, the run waits for the full minute.
          *
          * @param value zero or a positive duration
          * @return this builder

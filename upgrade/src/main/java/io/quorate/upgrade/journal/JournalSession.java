@@ -4,17 +4,16 @@ package io.quorate.upgrade.journal;
 import java.util.List;
 
 /**
- * An open {@link UpgradeJournal} of one cluster. The upgrade coordinator that opened the session owns the journal, and only the owner can
- * write to the journal. Thread-safe.
+ * An open {@link UpgradeJournal}, the durable log of one cluster's upgrade progress. A coordinator executes an upgrade. The coordinator
+ * that opened the session owns the journal, and only the owner can write to the journal. Thread-safe.
  */
 public interface JournalSession extends AutoCloseable {
     /** {@return the owner's fencing token, which is at least 1 and higher than the token of every previous owner} */
     long token();
 
     /**
-     * Reads all records, including those of previous owners.
+     * {@return all records in the order in which they were written, including the records of previous owners}
      *
-     * @return the records in the order in which they were written
      * @throws JournalException if they cannot be read, or are damaged
      */
     List<UpgradeRecord> read();

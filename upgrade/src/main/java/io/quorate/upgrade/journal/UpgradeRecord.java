@@ -8,7 +8,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * An entry in an {@link UpgradeJournal}. Only the upgrade coordinator interprets the values. A journal stores them unchanged.
+ * An entry in an {@link UpgradeJournal}, the durable log of an upgrade's progress. Only the coordinator, which executes the upgrade,
+ * interprets the values. A journal stores them unchanged.
  *
  * @param at when it was written
  * @param kind the record type
@@ -17,7 +18,7 @@ import java.util.TreeMap;
 public record UpgradeRecord(Instant at, Kind kind, Map<String, String> values) {
     /** The record type. */
     public enum Kind {
-        /** The start of a run, with its plan and cluster. */
+        /** The start of a run (an execution of an upgrade plan), with its plan and cluster. */
         RUN_BEGUN,
         /** Part of the cluster's state before the run. */
         BASELINE,

@@ -23,11 +23,11 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
     public enum Kind {
         /** A partition would have no leader. */
         OFFLINE,
-        /** A partition would have fewer in-sync replicas than min ISR plus {@link RestartPolicy#isrMargin()}. */
+        /** A partition would have fewer in-sync replicas than min ISR plus a safety margin ({@link RestartPolicy#isrMargin()}). */
         UNDER_MIN_ISR,
         /** A partition is already under min ISR. */
         ALREADY_UNDER_MIN_ISR,
-        /** A replica is out of sync, and the policy requires full replication. */
+        /** A replica is out of sync, and the safety settings ({@link RestartPolicy}) require full replication. */
         UNDER_REPLICATED,
         /**
          * The controller quorum would lose its majority, or would lose the spare voter that {@link RestartPolicy#quorumRule()} requires.

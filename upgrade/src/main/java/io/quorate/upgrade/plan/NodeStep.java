@@ -5,7 +5,7 @@ import io.quorate.upgrade.version.DetectedVersion;
 import java.util.Optional;
 
 /**
- * The restart of one node in a {@link Roll}: the node is stopped, updated and started.
+ * The restart of one node in a {@link Roll}, which is one pass of rolling restarts. The node is stopped, updated and started.
  *
  * @param nodeId the node
  * @param role its role

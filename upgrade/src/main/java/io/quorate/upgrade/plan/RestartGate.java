@@ -33,7 +33,7 @@ public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
      *
      * @param state a fresh cluster state with brokers, topics, topic configs and, in KRaft mode, the quorum
      * @param toStop the nodes to stop; at least one
-     * @param alreadyDown nodes of the same {@link Wave} that were stopped and are not back in every ISR yet; empty if none
+     * @param alreadyDown nodes of the same {@link Wave} (restart batch) that were stopped and are not back in every ISR yet; empty if none
      * @return the verdict, with every reason that blocks the stop
      * @throws IllegalArgumentException if {@code toStop} is empty
      */

@@ -8,10 +8,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * A group of nodes that restart together. The waves in a plan are a forecast; the actual grouping is decided again before every stop.
+ * A group of nodes that restart together. The waves in an upgrade plan are a forecast. Before Quorate stops each wave, it decides again
+ * which nodes belong to that wave.
  *
- * @param role the role that all its nodes share
- * @param kind whether this is a canary wave
+ * @param role the role that all its nodes share: controller, broker or combined
+ * @param kind whether this is a canary wave, which restarts only the first node of a role
  * @param steps the nodes, in the order in which they are stopped; at least one
  */
 public record Wave(NodeRole role, Kind kind, List<NodeStep> steps) {

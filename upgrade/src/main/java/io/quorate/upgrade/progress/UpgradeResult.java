@@ -14,8 +14,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The result of an upgrade, a finalization or a rollback. Every expected outcome is returned as a result; only unexpected failures are
- * thrown.
+ * The result of an upgrade, a rollback or a finalization (which raises the feature levels or the inter-broker protocol). A run is the
+ * execution of an upgrade plan. Every expected outcome is returned as a result; only unexpected failures are thrown.
  *
  * @param outcome how the run ended
  * @param runId the id of the run, unchanged after a resume

@@ -203,10 +203,10 @@ public final class MigrationObserver {
         }
 
         /**
-         * Sets the lifecycle, which starts, stops and configures the nodes. If not set, the migration phase is still reported, but plans
-         * are not executable.
+         * Sets the adapter that starts, stops and configures the nodes. If not set, the migration phase is still reported, but plans are
+         * not executable.
          *
-         * @param value the lifecycle of brokers and controllers; the observer calls only its read-only methods
+         * @param value the adapter for brokers and controllers; the observer calls only its read-only methods
          * @return this builder
          */
         public Builder lifecycle(BrokerLifecycle value) {
