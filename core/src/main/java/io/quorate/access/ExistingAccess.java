@@ -18,11 +18,12 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * Turns the ACLs, quotas and users of a cluster into an {@link AccessPolicy}. ACLs that form an {@link AccessRole} are declared as that
- * role, and the other ACLs are declared individually. Applying the result to the same cluster changes nothing.
- * {@code ClusterBackup.access()} provides the input, from a cluster or from a file.
+ * Turns the ACLs, quotas and users of a cluster into an {@link AccessPolicy} that declares them. An {@link AccessRole} is the set of ACLs
+ * for a typical use, such as reading topics. If ACLs form a role, the policy declares that role. It declares the other ACLs individually.
+ * Applying the result to the same cluster changes nothing. {@code ClusterBackup.access()} provides the input, from a cluster or a file.
  *
- * @param policy the observed ACLs, quotas and users, as a policy whose {@link AccessPolicy#owned()} is empty
+ * @param policy the observed ACLs, quotas and users, as a policy. {@link AccessPolicy#owned()} is empty, so the policy does not take
+ *     control of any undeclared resources
  * @param leftOut a message for each item that cannot be declared or could not be read
  */
 public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {

@@ -4,7 +4,8 @@ package io.quorate.availability;
 import java.util.Set;
 
 /**
- * The availability required while nodes are down. {@link RestartSafety} gives the same answer for the same state and policy.
+ * The availability required while nodes are down. {@link RestartSafety} uses this policy to decide whether nodes can be stopped. The same
+ * cluster state and policy always give the same decision.
  *
  * @param level the requirement for nodes and partitions
  * @param isrMargin how many in-sync replicas each partition must keep in addition to {@code min.insync.replicas}; must not be negative

@@ -16,10 +16,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal, public only for another package of Quorate. Describes whether changing {@code min.insync.replicas} now would clear eligible
- * leader replicas (ELR, KIP-966). With ELR enabled, the controller clears the ELR when that config is written. If a partition is waiting
- * for an eligible replica at that moment, the partition stays offline until an unclean election, which loses records. Quorate checks for
- * this risk before every such write.
+ * Internal record that describes whether changing {@code min.insync.replicas} now would clear eligible leader replicas (ELR, KIP-966). With
+ * ELR enabled, the controller clears the ELR when that config is written. If a partition is waiting for an eligible replica at that moment,
+ * the partition stays offline until an unclean election, which loses records. Quorate checks for this risk before every such write. The
+ * record is public only because another Quorate package uses it.
  *
  * <p>The rules come from {@code ConfigurationControlManager.createClearElrRecordsAsNeeded} in Kafka 4.3.1. Writing the config on a topic
  * clears the ELR of that topic, unless the same value is already set on the topic. Writing the config on a broker or as the cluster-wide
@@ -49,7 +49,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
      * Computes the impact of setting or removing {@code min.insync.replicas} on topics.
      *
      * @param state the observed cluster state, which must include the topics and the features
-     * @param topics the topic names; a topic that was not observed is reported as a {@link Gap}
+     * @param topics the topic names; a topic that was not observed is reported in {@link #gaps()}
      * @return the impact
      */
     public static ElrImpact ofTopics(ClusterState state, Set<String> topics) {

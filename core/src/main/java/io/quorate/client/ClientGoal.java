@@ -2,7 +2,8 @@
 package io.quorate.client;
 
 /**
- * The goal that a client is tuned for. The audit needs it because a setting can be right for one goal and wrong for another.
+ * The goal that a client is tuned for. {@link ClientAudit} checks a client's configuration against the goal, because a setting can be right
+ * for one goal and wrong for another.
  *
  * <p>Later releases may add constants.
  */

@@ -15,9 +15,10 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * Whether a topic listing is complete. Kafka silently omits the topics that the principal may not describe, so check the visibility before
  * you decide anything about a whole broker or cluster. Immutable.
  *
- * <p>If topics are hidden, or Quorate cannot verify that the listing is complete, Quorate's health check reports the status
- * {@code UNKNOWN}. Quorate's metrics then report the totals of unhealthy partitions as {@code NaN}. However, an unverified listing causes
- * only an {@code INFO} finding if the Kafka service does not support the verification, or if the health policy ignores log dirs. Without
+ * <p>To verify a listing, Quorate tries to describe the unlisted topics that appear in ACLs or in the brokers' log dirs. If topics are
+ * hidden, or Quorate cannot verify that the listing is complete, Quorate's health check reports the status {@code UNKNOWN}. Quorate's
+ * metrics then report the totals of unhealthy partitions as {@code NaN}. However, if the cluster does not support the necessary requests,
+ * an unverified listing causes only an {@code INFO} finding. The same applies if you configure the health check to ignore log dirs. Without
  * the log dirs, the verification cannot find hidden topics.
  */
 public final class TopicVisibility {

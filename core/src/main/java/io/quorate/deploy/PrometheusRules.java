@@ -26,7 +26,7 @@ public final class PrometheusRules {
      * Renders rules for one cluster. They match only series whose {@code cluster} label is the topology's name, and use the topology's
      * declared broker and voter counts.
      *
-     * @param topology the cluster
+     * @param topology the declared layout of the cluster
      * @return the file
      */
     public static RenderedFile of(ClusterTopology topology) {

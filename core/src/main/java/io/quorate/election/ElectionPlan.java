@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A plan for an unclean leader election: the replicas that would become leaders, and the brokers that you could start instead of holding
- * the election. Nothing has been changed yet. Immutable.
+ * A plan for an unclean leader election. The plan lists the replicas that would become leaders. It also lists the offline brokers that
+ * could lead without an unclean election if you started them. Nothing has been changed yet. Immutable.
  *
  * @see Elections#apply
  */

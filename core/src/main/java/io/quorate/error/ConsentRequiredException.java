@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.error;
 
-/** Indicates that the caller has not explicitly accepted a risk of a change. The operation's failure has this exception as its cause. */
+/**
+ * Indicates that a change has a risk, such as data loss, that the caller has not explicitly accepted. If Quorate throws an exception for
+ * the refused change, {@code getCause()} returns this exception.
+ */
 public final class ConsentRequiredException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

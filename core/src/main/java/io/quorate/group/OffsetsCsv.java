@@ -70,8 +70,8 @@ public final class OffsetsCsv {
      *
      * @param plan the plan
      * @return lines of {@code topic,partition,offset}
-     * @throws IllegalArgumentException if the plan is refused for a reason other than active members. Also thrown if the export could be
-     *     incomplete, because a group may have committed offsets in topics that the principal is not authorized to describe
+     * @throws IllegalArgumentException if the plan is refused for any reason except that the group has active members. Also thrown if the
+     *     export could be incomplete, because a group may have committed offsets in topics that the principal is not authorized to describe
      */
     public static String of(ResetPlan plan) {
         return lines(plan, "");
@@ -82,8 +82,8 @@ public final class OffsetsCsv {
      *
      * @param plans the plans
      * @return lines of {@code group,topic,partition,offset}
-     * @throws IllegalArgumentException if a plan is refused for a reason other than active members. Also thrown if the export could be
-     *     incomplete, because a group may have committed offsets in topics that the principal is not authorized to describe
+     * @throws IllegalArgumentException if a plan is refused for any reason except that the group has active members. Also thrown if the
+     *     export could be incomplete, because a group may have committed offsets in topics that the principal is not authorized to describe
      */
     public static String of(List<ResetPlan> plans) {
         return plans.stream()

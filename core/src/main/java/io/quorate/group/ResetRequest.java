@@ -49,7 +49,7 @@ public final class ResetRequest {
 
     /** How a reset handles a target offset outside the log. Brokers do not check whether a committed offset is inside the log. */
     public enum OutOfRange {
-        /** Refuse the plan. */
+        /** Refuse the reset. */
         REFUSE,
         /** Use the log start or log end offset instead. */
         CLAMP
@@ -182,7 +182,7 @@ public final class ResetRequest {
         /**
          * Selects all partitions of these topics. If neither topics nor partitions are set, the target determines the selection. A
          * {@link ResetTarget.Offsets} target selects the partitions that it lists. Any other target selects the partitions that have
-         * committed offsets. An empty set selects nothing, and a plan that selects nothing is refused.
+         * committed offsets. An empty set selects nothing, and a reset that selects nothing is refused.
          *
          * @param names the topics
          * @return this builder
@@ -207,10 +207,10 @@ public final class ResetRequest {
 
         /**
          * Sets how the reset handles a target that is out of range. An offset is out of range if it is outside the log. A time is out of
-         * range if it is in the future. A time is also out of range if the records in all partitions are older than that time and the reset
-         * would skip unread records. The default is {@link OutOfRange#REFUSE}.
+         * range if it is in the future. If the reset would skip unread records, a time that is later than every record in all partitions is
+         * also out of range. The default is {@link OutOfRange#REFUSE}.
          *
-         * @param what whether to refuse the plan or to clamp the target
+         * @param what whether to refuse the reset or to clamp the target
          * @return this builder
          */
         public Builder outOfRange(OutOfRange what) {

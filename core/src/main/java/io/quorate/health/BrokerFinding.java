@@ -11,15 +11,15 @@ import java.util.List;
  * Health findings about brokers.
  *
  * <p>To distinguish a controlled shutdown from a crash, the health check looks at when the broker last fetched the metadata log. A
- * monitor recognizes a controlled shutdown only if it polls soon after the shutdown, before half of {@code broker.session.timeout.ms} has
- * elapsed.
+ * continuous health monitor recognizes a controlled shutdown only if it polls soon after the shutdown, before half of
+ * {@code broker.session.timeout.ms} has elapsed.
  *
  * <p>A broker is reported as missing even if it is only restarting. If the cluster uses ZooKeeper or is older than Kafka 4.0, a broker that
  * is down is reported as "not registered".
  */
 public sealed interface BrokerFinding extends HealthFinding {
     /**
-     * An expected broker that is not online.
+     * A broker that should be online but is not.
      *
      * @param nodeId the broker id
      * @param state its observed state
@@ -50,7 +50,7 @@ public sealed interface BrokerFinding extends HealthFinding {
     }
 
     /**
-     * Expected brokers are offline.
+     * Brokers that should be online are offline.
      *
      * @param brokers the missing brokers, ordered by node id
      * @param tolerated how many brokers may be down before the finding is critical

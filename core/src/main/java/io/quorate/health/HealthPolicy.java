@@ -167,8 +167,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many missing brokers are tolerated. If more are missing, the finding about them is critical. The default is 1, which a
-         * replication factor of 3 with {@code min.insync.replicas=2} tolerates without affecting producers.
+         * Sets how many missing brokers are tolerated. If more are missing, the finding about them is critical. The default is 1. With a
+         * replication factor of 3 and {@code min.insync.replicas=2}, one missing broker does not affect producers.
          *
          * @param brokers the number of brokers; must not be negative
          * @return this builder
@@ -255,9 +255,10 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets the sections of the cluster state that are expected to be unavailable. An ignored section produces only an INFO finding if
-         * access to it is denied, if the cluster does not support it, or if it was not requested. The cluster can then still be healthy.
-         * Any other failure to read the section is reported as if the section were not ignored. By default, every section is required.
+         * Sets the sections that are expected to be unavailable. A section is one part of the cluster state, such as the log dirs. An
+         * ignored section produces only an INFO finding if access to it is denied, if the cluster does not support it, or if it was not
+         * requested. The cluster can then still be healthy. Any other failure to read the section is reported as if the section were not
+         * ignored. By default, every section is required.
          *
          * <p>Brokers and topics cannot be ignored. If you ignore the quorum, the health check cannot detect that the brokers' metadata is
          * stale.
@@ -291,8 +292,8 @@ public final class HealthPolicy {
         }
 
         /**
-         * Limits the health check to the topics that the principal may describe. Hidden topics then produce an INFO finding. By default,
-         * hidden topics make the status {@link HealthStatus#UNKNOWN}.
+         * Limits the health check to the topics that the principal may describe. Kafka hides all other topics from the principal. With this
+         * setting, hidden topics produce an INFO finding. By default, hidden topics make the status {@link HealthStatus#UNKNOWN}.
          *
          * @return this builder
          */

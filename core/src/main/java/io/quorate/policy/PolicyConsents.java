@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The risks that you accept when a {@link ClusterPolicy} is applied. Each consent accepts one {@link Risk} for one topic, principal or
- * quota entity.
+ * The risks that you accept when you apply a {@link ClusterPolicy}, which declares topics, ACLs, quotas and users. Each consent accepts one
+ * {@link Risk} for one topic, principal or quota entity.
  *
  * @param topics the consents for topic changes
  * @param access the consents for ACL and quota changes
@@ -33,8 +33,8 @@ public record PolicyConsents(Set<TopicConsent> topics, Set<AccessConsent> access
     /**
      * Parses consents from their text form.
      *
-     * @param texts entries of the form {@code SUBJECT=RISK}. Write the subject as it appears in the {@link PolicyReport}, for example
-     *     {@code orders=ORDERING} or {@code User:shop=UNKNOWN_OWNER}
+     * @param texts entries of the form {@code SUBJECT=RISK}. The subject names what the change affects. Write the subject as it appears in
+     *     the {@link PolicyReport}, for example {@code orders=ORDERING} or {@code User:shop=UNKNOWN_OWNER}
      * @return the consents
      * @throws IllegalArgumentException if an entry is malformed, or names a risk that cannot be consented to
      */

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * The result of reading records, including anything that could not be read. Immutable, except for the records themselves.
+ * The result of reading the records that a {@link RecordQuery} selects. The result also lists anything that could not be read. Immutable,
+ * except for the records themselves.
  *
  * @param <K> the type of keys
  * @param <V> the type of values

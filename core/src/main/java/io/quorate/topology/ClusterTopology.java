@@ -19,8 +19,9 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declared layout of a cluster: its nodes, roles, racks, listeners and durability defaults. Use it to generate
- * deployment files, to find out which failures the cluster tolerates, and to compare it with a running cluster.
+ * The declared layout of a cluster: its nodes, roles, racks, listeners and durability defaults, such as the replication factor. Use a
+ * topology to generate deployment files, to find out which failures the cluster tolerates, and to compare the layout with a running
+ * cluster. Each listener serves the clients of one named <i>network</i>, and a node can advertise a different host in each network.
  *
  * <pre>{@code
  * ClusterTopology topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
@@ -99,8 +100,8 @@ public final class ClusterTopology {
     /**
      * Derives the topology of a running cluster from what its brokers report: nodes, roles, racks, the quorum, the durability defaults, and
      * the listener that the admin client used. The result omits secrets, controller-only settings, and listeners that serve clients in
-     * other networks. Therefore, do not generate files from it. Instead, call {@link #changeFrom} on a declared topology, and pass the
-     * result of this method as the argument.
+     * other networks. Therefore, do not generate deployment files from the result. Instead, call {@link #changeFrom} on a declared
+     * topology, and pass the result of this method as the argument.
      *
      * @param state the observed state, with brokers, quorum, features and broker configs
      * @return the topology
@@ -261,7 +262,7 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns a copy in which the internal host of each node is the DNS name of its pod, as in {@code KubernetesManifests}.
+     * Returns a copy in which each node's host in the default network is the DNS name of its pod, as in {@code KubernetesManifests}.
      *
      * @param namespace the Kubernetes namespace
      * @return the new topology
@@ -301,11 +302,7 @@ public final class ClusterTopology {
         return FailureTolerance.of(this);
     }
 
-    /**
-     * Checks the topology for risks to availability, durability and security.
-     *
-     * @return the findings, most severe first; empty if there are none
-     */
+    /** {@return the topology's risks to availability, durability and security, most severe first; empty if there are none} */
     public List<TopologyFinding> check() {
         return TopologyChecks.of(this);
     }
@@ -354,8 +351,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal check of the initial voters in generated files. These voters must not be able to bootstrap a second quorum in a running
-     * cluster. This method is public only because another Quorate package uses it.
+     * Internal method that checks the initial voters in generated files. These voters must not be able to bootstrap a second quorum in a
+     * running cluster. This method is public only because another Quorate package uses it.
      *
      * @throws IllegalArgumentException if this topology was read from a running cluster, and controllers were then added to the topology
      */

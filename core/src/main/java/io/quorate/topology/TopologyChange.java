@@ -13,8 +13,8 @@ import java.util.TreeSet;
 
 /**
  * A planned change to an existing cluster, as returned by {@link ClusterTopology#changeFrom}. It contains the ordered steps, and the
- * topology from which to generate the new files. This class executes no step: you start and stop nodes yourself, and run the other steps
- * with {@code Reassignments} and {@code Upgrades}. Immutable and thread-safe.
+ * topology (cluster layout) from which to generate the new deployment files. This class executes no step: you start and stop nodes
+ * yourself, and run the other steps with {@code Reassignments} and {@code Upgrades}. Immutable and thread-safe.
  */
 public final class TopologyChange {
     /** What a step does. */
@@ -24,15 +24,15 @@ public final class TopologyChange {
         /** Formats and starts the added nodes. */
         START,
         /**
-         * Adds quorum voters and partition replicas, by running a durability plan with the {@code quorate-reassignment} module. The nodes
-         * of this step are the controllers that do not vote yet.
+         * Adds missing quorum voters and partition replicas. To take this step, run a {@code DurabilityPlan} from the
+         * {@code quorate-reassignment} module. The nodes of this step are the controllers that do not vote yet.
          */
         MAKE_DURABLE,
         /** Moves a share of the existing replicas to the added brokers. */
         FILL,
-        /** Moves all replicas off the retired brokers. */
+        /** Moves all replicas off the brokers that are leaving the cluster. */
         DECOMMISSION,
-        /** Stops one retired node, unregisters it, and removes it from the quorum. */
+        /** Stops one node that is leaving the cluster, unregisters it, and removes it from the quorum. */
         RETIRE,
         /**
          * Restarts each remaining node if its settings change. The nodes restart one at a time. To run this step, use

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of a reconciliation: the drifts found, the changes made and the remaining drifts. A drift is a difference between the cluster
- * and the policy.
+ * The result of applying a policy that declares ACLs, quotas and users. A drift is a difference between the cluster and the policy. The
+ * result has the drifts found, the changes made and the remaining drifts.
  *
  * @param before the drifts before the changes
  * @param changes the planned changes
@@ -46,7 +46,7 @@ public record AccessResult(
         return after.isAsDeclared();
     }
 
-    /** {@return one {@link PlanReport} entry per drift, with its outcome} The list includes violations that appeared during the run. */
+    /** {@return one {@link PlanReport} entry per drift, with its outcome} Policy violations that appeared during the run are included. */
     public List<PlanReport.Entry> explain() {
         Map<AccessStep, Decision> outcomes = new HashMap<>();
         results.forEach(result -> outcomes.put(

@@ -19,8 +19,9 @@ import java.util.regex.Pattern;
  * both clusters with {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that it needs
  * could not be read.
  *
- * <p>Group positions are compared by record timestamp, so timestamps in a partition must not go backwards by more than the
- * {@linkplain Builder#repeatBudget repeat budget}. Record counts are also compared where possible. Immutable and thread-safe.
+ * <p>The check compares group positions by record timestamp. {@link Builder#repeatBudget} sets how far back in time a group may resume on
+ * the mirror. Timestamps in a partition must not go backwards by more than that duration. Record counts are also compared where possible.
+ * Immutable and thread-safe.
  */
 public final class CutoverCheck {
     /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */

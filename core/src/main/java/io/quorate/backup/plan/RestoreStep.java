@@ -20,7 +20,7 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 
-/** One step of a restore. */
+/** One step of a restore from a backup. Each step applies to one <i>item</i>, such as a topic, an ACL or a group's offsets. */
 public sealed interface RestoreStep {
     /** The planned action for an item. */
     enum Outcome {
@@ -47,7 +47,7 @@ public sealed interface RestoreStep {
     /** {@return the item that this step applies to, which identifies the step across plans} */
     RestoreItem item();
 
-    /** {@return the restore section that this step belongs to} */
+    /** {@return the section of the restore that this step belongs to, such as topics, ACLs or offsets} */
     default RestoreSection section() {
         return item().section();
     }

@@ -9,8 +9,8 @@ import java.time.Duration;
  * health monitor reads at each poll. The log is assumed to grow evenly between two polls.
  *
  * @param atLeast a lower bound of the age, never negative; zero if the group has no lag
- * @param exact {@code false} if the record was written before the oldest poll that the monitor still retains for the partition, or if any
- *     log end offset is unknown
+ * @param exact whether {@code atLeast} estimates the age itself, rather than only a lower bound. The value is {@code false} if the record
+ *     was written before the oldest poll that the monitor still retains for the partition, or if any log end offset is unknown
  */
 public record LagTime(Duration atLeast, boolean exact) {
     /** No lag. */

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the health of a cluster continuously, with its own client and short timeouts, on one daemon thread. It
- * changes nothing in the cluster.
+ * Watches the health of a cluster continuously, with its own client and short timeouts, on one daemon thread. It changes nothing in the
+ * cluster. The result of each poll is called a <i>snapshot</i>.
  *
  * <pre>{@code
  * try (HealthMonitor monitor = HealthMonitor.builder(adminConfigs)

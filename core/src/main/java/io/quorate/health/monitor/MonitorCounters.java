@@ -2,7 +2,7 @@
 package io.quorate.health.monitor;
 
 /**
- * Counters of a monitor's polls and failures.
+ * Counts the polls and failures of a {@link HealthMonitor}, which checks the health of a cluster continuously.
  *
  * @param looks the number of polls, including those without a response
  * @param unanswered the number of polls to which no broker responded

@@ -41,7 +41,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         results = List.copyOf(results);
     }
 
-    /** {@return whether every topic now matches its declaration and is usable; {@code false} while replicas are being copied} */
+    /** {@return whether every topic now matches its declaration and can accept writes; {@code false} while replicas are being copied} */
     public boolean isAsDeclared() {
         return after.isAsDeclared()
                 && results.stream()
@@ -53,7 +53,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     /**
      * Throws if a topic is not as declared now.
      *
-     * @throws io.quorate.topic.TopicsViolatedException if there is a violation left; the message lists every one
+     * @throws io.quorate.topic.TopicsViolatedException if a topic still violates its declaration; the message lists every violation
      */
     public void throwIfViolated() {
         if (!after.isAsDeclared()) {
@@ -65,11 +65,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         }
     }
 
-    /**
-     * Reports the outcome for each drift, including drifts that appeared during the run.
-     *
-     * @return a report that can be rendered as text or JSON
-     */
+    /** {@return the outcome of each drift, including drifts that appeared during the run} The report can be rendered as text or JSON. */
     public PlanReport explain() {
         Map<TopicStep, Decision> outcomes = new HashMap<>();
         results.forEach(result -> outcomes.put(result.step(), new Decision(status(result), result.detail())));

@@ -6,7 +6,7 @@ import io.quorate.result.OperationResult;
 import io.quorate.topic.TopicStep;
 
 /**
- * The result of applying one {@link TopicStep}.
+ * The result of applying a {@link TopicStep}, which is one planned change to one topic.
  *
  * @param step the step
  * @param outcome the outcome
@@ -15,7 +15,7 @@ import io.quorate.topic.TopicStep;
 public record StepResult(TopicStep step, Outcome outcome, String detail) implements OperationResult {
     /** The outcome of a step. */
     public enum Outcome {
-        /** Applied, and the topic is usable. */
+        /** Applied, and the topic is usable: it has leaders, and enough in-sync replicas to accept writes. */
         DONE,
         /**
          * Another client made the change first. If that client created a topic that differs from the plan, {@code detail} describes the
@@ -34,7 +34,7 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) impleme
         UNREACHABLE,
         /** In progress: replicas are being copied, and {@link TopicReconciler#reassignment()} reports the progress. */
         REASSIGNING,
-        /** Some partitions do not have the declared replication factor: the reassignment was refused, was cancelled, or failed. */
+        /** Some partitions do not have the requested replication factor: the reassignment was refused, was cancelled, or failed. */
         NOT_REASSIGNED
     }
 

@@ -75,7 +75,8 @@ public final class TopicDeletionPlan implements Plan {
     }
 
     /**
-     * {@return an entry for each group and partition with unread offsets} {@link Observed#gaps()} lists everything that could not be read.
+     * {@return one entry per group for each partition that the group has not read to the end} {@link Observed#gaps()} lists everything that
+     * could not be read.
      */
     public Observed<List<AffectedGroup>> groups() {
         return records.groups();
@@ -91,7 +92,7 @@ public final class TopicDeletionPlan implements Plan {
         return records.problems();
     }
 
-    /** {@return the consents that are needed to apply the plan: {@link Risk#DATA_LOSS} for the topic} */
+    /** {@return the risks that you must accept to apply the plan: {@link Risk#DATA_LOSS} for the topic} */
     public List<TopicConsent> requiredConsents() {
         return List.of(new TopicConsent(topic, Risk.DATA_LOSS));
     }

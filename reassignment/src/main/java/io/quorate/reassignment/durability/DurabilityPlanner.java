@@ -35,24 +35,26 @@ import org.apache.kafka.common.TopicPartition;
  * <ol>
  *   <li>The run waits until the brokers that receive replicas are online.
  *   <li>Controllers join the quorum, one after the other, until it has as many voters as the policy requires. If a controller has a new
- *       disk, its old entry in the voter set is replaced. {@linkplain DurabilityPolicy.Builder#retire Retired nodes} are unregistered.
+ *       disk, its old entry in the voter set is replaced. The run unregisters the nodes that the policy lists as
+ *       {@linkplain DurabilityPolicy.Builder#retire permanently removed}.
  *   <li>The partitions of all topics, including internal topics, get the replicas they lack. Existing replicas are kept.
  *   <li>The run waits until every replica is in the ISR.
  *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default. Raising it earlier would stop every
  *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the cluster's default is left unchanged if
  *       the new {@code min.insync.replicas} would exceed the replication factor of new topics. Raising the default would make those topics
  *       reject {@code acks=all} writes.
- *   <li>If the policy is {@linkplain DurabilityPolicy.Builder#exactly() exact}, any {@code min.insync.replicas} above the policy's value is
- *       lowered. Only then are replicas removed, because the reverse order would block producers.
+ *   <li>If the policy was built with {@link DurabilityPolicy.Builder#exactly()}, the run lowers any {@code min.insync.replicas} above the
+ *       policy's value. The run removes extra replicas only afterwards, because the reverse order would block producers.
  *   <li>Preferred leaders are spread over the brokers and then elected.
  * </ol>
  *
- * <p>If the policy is not exact, nothing is removed. {@link ReassignmentPlanner} chooses the leaders, and which replicas to add or remove.
+ * <p>Without {@code exactly()}, no replica is removed. {@link ReassignmentPlanner} chooses the leaders, and which replicas to add or
+ * remove.
  *
  * <p>Completed steps are not planned again, so a plan that is made after a complete run is empty, and a plan that is made after a crash has
- * only the remaining steps. If the target of an ongoing reassignment meets the policy, the reassignment becomes part of the plan, even if
- * its receiving broker is offline. Any other ongoing reassignment is reported as a problem. The planner is deterministic and thread-safe,
- * and has no side effects.
+ * only the remaining steps. If the target replicas of an ongoing reassignment meet the policy, the reassignment becomes part of the plan,
+ * even if its receiving broker is offline. Any other ongoing reassignment is reported as a problem. The planner is deterministic and
+ * thread-safe, and has no side effects.
  */
 public final class DurabilityPlanner {
     private final DurabilityPolicy policy;
@@ -88,10 +90,10 @@ public final class DurabilityPlanner {
 
     /**
      * Plans the steps. Changes nothing. If a replica is added on a broker with a stricter retention or cleanup policy than the leader, this
-     * method only adds a note to the plan. The reason is that {@code state} does not show whether existing records would be deleted. The
-     * executor checks for that loss before it starts the plan.
+     * method only adds a note to the plan. The reason is that {@code state} does not show whether existing records would be deleted.
+     * Quorate checks for that loss before it starts the plan.
      *
-     * @param state the observed cluster state, which must include all sections
+     * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
      * @return the plan, which has problems if it cannot be run
      */
     public DurabilityPlan plan(ClusterState state) {
@@ -102,7 +104,7 @@ public final class DurabilityPlanner {
      * Plans the steps, and reports a problem if the retention or cleanup policy of a receiving broker would delete existing records.
      * Changes nothing.
      *
-     * @param state the observed cluster state, which must include all sections
+     * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
      * @param oldestRecords returns the timestamp of the first record of each partition, if known. The function is called only if a
      *     receiving broker has a stricter retention or cleanup policy than the leader
      * @return the plan, which has problems if it cannot be run

@@ -32,7 +32,7 @@ public final class ReassignmentExecution implements AutoCloseable {
         return runId;
     }
 
-    /** {@return the progress at the last poll; empty before the first poll} */
+    /** {@return the progress when the run last polled the cluster; empty before the first poll} */
     public Optional<ReassignmentProgress> progress() {
         return context.reporter().last();
     }
@@ -64,9 +64,10 @@ public final class ReassignmentExecution implements AutoCloseable {
      * is safe. Returns immediately; use {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
      * <p>Before it cancels any move, the run restores {@code cordoned.log.dirs} on the brokers that it cordoned. If an original broker is
-     * offline, the run waits for it, up to the {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout}. If the
-     * process ends meanwhile, resuming the run or starting the same plan again continues the rollback. If you cancel outside the run's time
-     * window, the run cancels the moves in flight at once, but copies replicas back only when the window opens.
+     * offline, the run waits for it, up to the {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout} (the longest
+     * time allowed without progress). If the process ends meanwhile, resuming the run or starting the same plan again continues the
+     * rollback. If you cancel outside the daily hours in which replicas may move, the run cancels the moves in flight at once, but copies
+     * replicas back only when those hours begin.
      *
      * <p>The rollback covers only the moves of this plan and the unfinished moves that the run took over from an earlier run. Completed
      * moves of other plans and completed moves between log dirs are not undone.
@@ -105,8 +106,8 @@ public final class ReassignmentExecution implements AutoCloseable {
 
     /**
      * Detaches from an unfinished run: moves in flight continue in Kafka, under the throttle, and no new moves are started. Starting the
-     * same plan again, with the same journal, finishes the run and restores the original throttle configs. Does nothing if the run has
-     * ended.
+     * same plan again, with the same journal (the run's write-ahead log), finishes the run and restores the original throttle configs. Does
+     * nothing if the run has ended.
      *
      * <p>This method blocks until the run has released the journal. The run first finishes its current call to Kafka or its pause between
      * two polls. If the run has not stopped after 2 minutes, the method logs a warning and returns anyway. It does not block if it is

@@ -9,8 +9,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * One entry of a journal. All records except {@link Ended}, {@link ThrottleRestored} and {@link CordonRestored} are written before the
- * action that they describe.
+ * One entry of a journal, which is the write-ahead log of a run. A run is the execution of a reassignment plan. All records except
+ * {@link Ended}, {@link ThrottleRestored} and {@link CordonRestored} are written before the action that they describe.
  *
  * <p>The JSON form is stable: fields may be added, and readers skip fields that they do not know.
  */

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Internal class that holds the state of a reassignment run, as recorded in its journal. The class is public only because another Quorate
- * package uses it. The state does not keep the partition moves, because a plan may have a million of them. To read the moves, use
- * {@link JournalSession#replay}.
+ * Internal class that holds the state of a reassignment run, as recorded in the run's journal (a write-ahead log). The class is public only
+ * because another Quorate package uses it. The state does not keep the partition moves, because a plan may have a million of them. To read
+ * the moves, use {@link JournalSession#replay}.
  *
  * <p>Not thread-safe. Pass the records of one plan to {@link #accept}, in order.
  */
@@ -106,8 +106,8 @@ public final class JournalState implements Consumer<JournalRecord> {
     }
 
     /**
-     * {@return whether the run is {@linkplain #isResumable() resumable} and its last attempt did not finish} A call to {@code resume()} on
-     * the executor would continue such a run.
+     * {@return whether the run is {@linkplain #isResumable() resumable} and its last attempt did not finish} An attempt begins each time
+     * that a process starts or resumes the run. A call to {@code resume()} on the executor would continue an interrupted run.
      */
     public boolean isInterrupted() {
         return isResumable() && !incomplete;
@@ -118,7 +118,7 @@ public final class JournalState implements Consumer<JournalRecord> {
         return isWhole() && outcome.isEmpty();
     }
 
-    /** {@return whether the run's last attempt finished without reaching the goal} */
+    /** {@return whether the run's last attempt finished without reaching the goal} Such an attempt does not end the run. */
     public boolean isIncomplete() {
         return incomplete;
     }

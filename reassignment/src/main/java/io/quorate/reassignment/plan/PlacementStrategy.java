@@ -2,19 +2,20 @@
 package io.quorate.reassignment.plan;
 
 /**
- * Decides which of the eligible replicas move, and which replicas lead.
+ * Decides how a reassignment plan chooses among the replicas that it is allowed to move, and how it chooses leaders.
  *
  * <p>Later releases may add constants.
  */
 public enum PlacementStrategy {
     /**
-     * Spreads each topic's replicas and leaders over the brokers, so that every broker gets its share of busy and of idle topics. With
-     * {@link TrafficRates} it also balances the traffic. This is the default strategy.
+     * Spreads each topic's replicas and leaders over the brokers, so that every broker gets its share of busy and of idle topics. If you
+     * supply {@linkplain TrafficRates each partition's client traffic}, the plan also balances that traffic. This is the default strategy.
      */
     SPREAD_TOPICS,
     /**
-     * Balances only the brokers' total loads, not individual topics. The {@link BalanceWeight} measures the load. The plan copies as little
-     * data as possible. With {@link BalanceWeight#COUNT}, this strategy moves the smallest partitions, so a new broker may get no traffic.
+     * Balances only the brokers' total loads, not individual topics. The {@link BalanceWeight} defines the load as a replica count or as
+     * bytes. The plan copies as little data as possible. With {@link BalanceWeight#COUNT}, this strategy moves the smallest partitions, so
+     * a new broker may get no traffic.
      */
     TOTALS_ONLY,
     /**

@@ -4,7 +4,7 @@ package io.quorate.reassignment.plan;
 import io.quorate.result.Finding;
 
 /**
- * A warning to review before executing a plan.
+ * A warning to review before executing a reassignment plan.
  *
  * @param kind the category
  * @param text one or two sentences that give the values involved and the remedy
@@ -22,7 +22,10 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         MIN_ISR,
         /** A broker holds more replicas than is advisable. */
         REPLICAS_PER_BROKER,
-        /** After the moves, the brokers are less evenly loaded than the {@link MovementPolicy} aims for. */
+        /**
+         * After the moves, the brokers are less evenly loaded than the {@link MovementPolicy} aims for. That policy determines which
+         * replicas the plan may move.
+         */
         BALANCE,
         /** The plan moves a partition's only live replica, so the partition has no redundancy during the copy. */
         SINGLE_REPLICA,

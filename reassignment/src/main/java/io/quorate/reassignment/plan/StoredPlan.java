@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Internal class that rebuilds a plan from stored moves and the current cluster state. The rebuilt plan therefore has current partition
- * sizes, and the {@link ReplicaMap} does not need to be stored. The class is public only because another Quorate package uses it.
+ * sizes, and the cluster's {@linkplain ReplicaMap replica placement} does not need to be stored. The class is public only because another
+ * Quorate package uses it.
  */
 public final class StoredPlan {
     private StoredPlan() {}
@@ -255,7 +256,7 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the ids of all brokers that appear in the plan's goal or in any of its moves}
+     * {@return the ids of all brokers that appear in the plan's moves or in its goal, such as the brokers to decommission}
      * @param plan the plan
      */
     public static Set<Integer> brokers(ReassignmentPlan plan) {

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Internal, public only for another package of Quorate. Describes a change to one config. List configs are changed with append and subtract
- * where possible. The controller applies these operations atomically, so entries that other clients add at the same time are kept. This
- * record models the behaviour that was observed on Kafka 3.9.2 and 4.3.1.
+ * Internal record that describes a change to one config. The record is public only because another Quorate package uses it. If a config
+ * holds a list, Quorate appends and subtracts entries where possible. The controller applies these operations atomically, so entries that
+ * other clients add at the same time are kept. This record models the behaviour that was observed on Kafka 3.9.2 and 4.3.1.
  *
  * @param kind the kind of change
  * @param value the value, or the entries of a list; empty to delete

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p><b>Scope.</b> If you annotate a class, all tests of the class and of its nested classes share the cluster; injected topics and groups
- * have unique names in each test. If you annotate a method, the test gets its own cluster, even if the class has the same settings. If a
- * test is covered by several of these annotations, the innermost one applies. You can use {@code @KafkaTest} as a meta-annotation to define
- * shared defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface TeamKafkaTest {}}. This annotation does not make a method a
- * test, so the method also needs {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions}.
+ * <p><b>Scope.</b> If you annotate a class, all tests of the class and of its nested classes share the cluster. Topics and consumer groups
+ * that are created for a test's parameters have unique names. If you annotate a method, the test gets its own cluster, even if the class
+ * has the same settings. If a test is covered by several of these annotations, the innermost one applies. You can use {@code @KafkaTest} as
+ * a meta-annotation to define shared defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface TeamKafkaTest {}}. This
+ * annotation does not make a method a test, so the method also needs {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions}.
  *
  * <p><b>Lifecycle.</b> The cluster starts when the first test needs it, and stops after the last test of the class, or after the annotated
  * method. If a test fails, the logs and data of the nodes are kept, and the test failure reports their directory. Test classes can run in

@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Creates a topic for a test. An annotated {@code String} parameter receives the topic's name, and an annotated {@code Workload} parameter
- * writes to the topic. The topic exists and all its replicas are in sync when the test begins.
+ * Creates a topic for a test. An annotated {@code String} parameter receives the topic's name. An annotated {@code Workload} parameter
+ * receives test producers and consumers that use the topic. The topic exists and all its replicas are in sync when the test begins.
  *
  * <p>The name consists of the given prefix, the test's name and a number, so that tests that use the same cluster never share a topic.
  */

@@ -4,7 +4,7 @@ package io.quorate.testkit.load;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A correctness violation that affects one record or committed offset.
+ * A correctness violation in one record or committed offset, found by the test producers and consumer group of a {@link Workload}.
  *
  * @param kind the kind of violation
  * @param partition the partition

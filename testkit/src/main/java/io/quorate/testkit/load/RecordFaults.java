@@ -2,7 +2,8 @@
 package io.quorate.testkit.load;
 
 /**
- * Counts of anomalies in records and committed offsets. Each anomaly is counted once.
+ * Counts of the anomalies that a {@link Workload} found in records and committed offsets. A workload writes test records, and reads them
+ * back with a consumer group. Each anomaly is counted once.
  *
  * @param lost acknowledged records that are missing from the log. They count only if the group read their partition to its end
  * @param duplicated extra copies of a record that already appears at an earlier offset

@@ -33,7 +33,8 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Migrates a running cluster from ZooKeeper to KRaft (KIP-866). The migration uses the safety checks and the journal of a
- * {@link RollingUpgradeCoordinator}. The journal's fencing keeps two processes from running the migration at the same time.
+ * {@link RollingUpgradeCoordinator}. The journal records the progress. Only one process can own the journal, so two processes cannot run
+ * the migration at the same time.
  *
  * <ol>
  *   <li>{@link #plan} observes the cluster, and changes nothing.
@@ -71,7 +72,8 @@ public final class ZooKeeperMigration {
     /**
      * Returns a migration.
      *
-     * @param coordinator runs the migration; its {@code BrokerLifecycle} must also be able to manage the new controllers
+     * @param coordinator runs the migration. Its {@code BrokerLifecycle}, which stops and starts nodes, must also be able to manage the new
+     *     controllers
      * @param observer observes the cluster, using the same {@code BrokerLifecycle} as the coordinator
      * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
      * @param zooKeeper how to reach ZooKeeper
@@ -86,7 +88,7 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Observes the cluster, and plans the migration for the request of this instance's {@link MigrationObserver}. Changes nothing.
+     * Observes the cluster, and plans the migration that you requested when you built the {@link MigrationObserver}. Changes nothing.
      *
      * @return the plan; if it cannot be started, {@link MigrationPlan#describe()} says why
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -166,7 +168,7 @@ public final class ZooKeeperMigration {
      *
      * @param target the release to upgrade to
      * @param proceed called before each part, with the plan of that part. If it returns {@code false}, this method returns without running
-     *     the part. The predicate is also called before a part is resumed. The plan may then show a node that is down
+     *     the part. The predicate is also called before a part is resumed. The plan of a resumed part may show that a node is down
      * @param timeout how long each run may take. Each part has two runs: one that restarts the nodes, and one that finalizes the part
      * @return how each run ended, in order. The last outcome is {@link Outcome#FINISHED} unless that run was blocked. The list is empty if
      *     an earlier call has reached the target

@@ -11,7 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Builds a {@link CommandLifecycle} from one command per operation. See that class for the contract of each command.
+ * Builds a {@link CommandLifecycle}, which stops, updates and starts nodes by running one command per operation. See that class for the
+ * contract of each command.
  *
  * <p>Not thread-safe.
  */
@@ -147,7 +148,7 @@ public final class CommandLifecycleBuilder {
 
     /**
      * Sets the command that prints the node's major Java version, for example 17. Without this command, Quorate can read the version only
-     * if the status command calls {@code quorate-node}.
+     * if the status command calls Quorate's script {@code quorate-node}.
      *
      * @param arguments program and arguments
      * @return this builder

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-/** Whether a lifecycle installs the new binaries before or after it stops a node. */
+/** Whether the new binaries are installed before or after a node is stopped. */
 public enum SwapOrder {
-    /** The node is stopped, its binaries and configuration are replaced, and the node is started again. Plain hosts use this order. */
+    /** The node is stopped, its binaries and configuration are replaced, and the node is started again. This is the default order. */
     STOP_INSTALL_START,
     /**
      * Binaries and configuration are staged without affecting the running process. When that process stops, the platform starts a new

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-/** One step of a {@link Rollback}. */
+/** One step in the {@linkplain Rollback rollback} of an upgrade. */
 public sealed interface RollbackStep {
     /** {@return the step as human-readable text} */
     String describe();

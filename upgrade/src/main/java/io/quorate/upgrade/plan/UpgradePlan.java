@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * The steps of an upgrade or a rolling restart, and whether they can be started. Immutable; planning changes nothing in the cluster.
  *
  * <p>A plan consists of {@linkplain Roll rolls}. Each roll is one rolling restart, and is divided into {@linkplain Wave waves} of nodes
- * that restart together. A roll restarts the nodes one {@linkplain NodeRole role} at a time. The roles always follow the planned order, but
- * the order of the nodes that share a role may change. Before every stop, the run decides again which brokers restart together. The run
- * also checks which controller is active, because that controller restarts last.
+ * that restart together. A roll groups the nodes by {@linkplain NodeRole role}: controller, combined node or broker. A run of the plan
+ * restarts these groups in the planned order, but may reorder the nodes within a group. Before every stop, the run decides again which
+ * brokers restart together. The run also checks which controller is active, because that controller restarts last.
  */
 public final class UpgradePlan implements Plan {
     private final String clusterId;
@@ -501,9 +501,8 @@ public final class UpgradePlan implements Plan {
         }
 
         /**
-         * Returns the plan.
+         * {@return an immutable plan}
          *
-         * @return an immutable plan
          * @throws NullPointerException if a required value was not set
          */
         public UpgradePlan build() {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Detects a node's Kafka release from the versions that the node reports. If the evidence conflicts or matches no release in the
- * {@link ReleaseTable}, the result is unknown; the nearest release is never assumed.
+ * Detects a node's Kafka release from the versions that the node reports. If these versions conflict, or match no entry in the
+ * {@linkplain ReleaseTable table of known releases}, the result is unknown; the nearest release is never assumed.
  */
 public final class VersionDetection {
     /** JoinGroup: 4.0.0 dropped its oldest versions, 4.0.1 took them up again. The one patch that can be seen. */
