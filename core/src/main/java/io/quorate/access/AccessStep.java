@@ -7,7 +7,8 @@ import org.apache.kafka.common.acl.AclBinding;
 
 /**
  * One planned ACL or quota change. Quorate reads the ACLs and quotas again before it applies the change. If a quota then has neither its
- * original value nor the new value, Quorate refuses to change that quota.
+ * original value nor the new value, Quorate refuses to change that quota. If the ACLs have changed since planning so that an ACL change is
+ * no longer safe, Quorate refuses that change.
  */
 public sealed interface AccessStep {
     /** {@return a human-readable description of the change} */

@@ -179,7 +179,7 @@ public final class Topic {
     }
 
     /**
-     * {@return why the cluster does not report this topic's replicas, as on Azure Event Hubs; empty if it reports them} If a {@link Gap} is
+     * {@return a {@link Gap} if the cluster does not report this topic's replicas, as on Azure Event Hubs; otherwise empty} If the gap is
      * present, a replica count or an ISR size of 0 means that the number is unknown.
      */
     public Optional<Gap> replicaGap() {

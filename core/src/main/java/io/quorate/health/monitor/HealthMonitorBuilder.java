@@ -158,8 +158,8 @@ public final class HealthMonitorBuilder {
 
     /**
      * Makes the monitor assume that the principal is allowed to describe every topic. Use this setting on clusters where the monitor cannot
-     * verify this permission. If the monitor detects that ACLs hide topics, the setting has no effect. Without this setting, the health
-     * check on those clusters reports the topic list as unverified.
+     * verify this permission. Without this setting, the health check on those clusters reports the topic list as unverified. If the
+     * monitor detects that ACLs hide topics, the setting has no effect.
      *
      * @return this builder
      */
