@@ -201,7 +201,8 @@ public final class Upgrades {
 
     /**
      * Starts or resumes the rolling phase, in which each node is stopped, updated and started in turn. This phase can be rolled back. If a
-     * run cannot proceed safely, it ends as {@code BLOCKED}. You can then continue the run by starting a plan with corrected settings.
+     * run cannot proceed safely, it ends as {@code BLOCKED}. If the plan's settings are the cause, you can continue the run by starting a
+     * plan with corrected settings.
      *
      * @param plan the plan to run
      * @return the run, which continues in a background thread

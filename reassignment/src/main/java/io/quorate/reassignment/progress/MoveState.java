@@ -23,9 +23,9 @@ public enum MoveState {
     /** The partition's topic was deleted and recreated. */
     SKIPPED_RECREATED(true),
     /**
-     * The move cannot be completed, for one of three reasons. All of the partition's replicas are on offline brokers or failed disks. Or a
-     * rollback would move a replica back to such a broker or disk. Or the copy repeatedly ran out of disk space. Start the brokers or fix
-     * the disk problem, and run the same plan again.
+     * The move cannot be completed. This happens if all of the partition's replicas are on offline brokers or failed disks, or if a
+     * rollback would move a replica back to such a broker or disk. It also happens if the copy repeatedly ran out of disk space. Start the
+     * brokers or fix the disk problem, and run the same plan again.
      */
     IMPOSSIBLE(true),
     /** Kafka rejected the move with a permanent error. */

@@ -281,9 +281,10 @@ public final class DeliveryCheck {
      *
      * <p>If the application exits by itself after the first fault, the check restarts it. If the test {@linkplain TestCluster#isOwn() owns
      * the cluster} (the test started the cluster and does not share it), the check removes the application's consumers from their groups
-     * after each exit. Otherwise, those consumers can hold their partitions until their sessions expire. The check assumes that every group
-     * that has appeared since the application first started belongs to the application. Therefore, start any other consumers before you run
-     * the check. The input may accept items before the application has finished starting; these items must also reach the output.
+     * after each exit. On any other cluster, those consumers can hold their partitions until their sessions expire. The check assumes that
+     * every group that has appeared since the application first started belongs to the application. Therefore, start any other consumers
+     * before you run the check. The input may accept items before the application has finished starting; these items must also reach the
+     * output.
      *
      * @param process the application, not yet started
      * @return this

@@ -166,10 +166,10 @@ public final class DeliveryReport {
     /**
      * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
-     * <p>This method also checks replication under four conditions: the check used {@link DeliveryCheck#application}, its faults include
-     * {@link DeliveryFault#KILL_LEADER}, the cluster has several brokers, and {@code cluster.isOwn()} is true. If the application writes to
-     * a topic with only one replica, this assertion then fails. However, if the cluster's default replication factor is 1 and the topic was
-     * created during the run, {@link #assertConclusive} fails instead.
+     * <p>This method also checks replication if all of these conditions hold: the check used {@link DeliveryCheck#application}, its faults
+     * include {@link DeliveryFault#KILL_LEADER}, the cluster has several brokers, and {@code cluster.isOwn()} is true. If the application
+     * writes to a topic with only one replica, this assertion then fails. However, if the cluster's default replication factor is 1 and the
+     * topic was created during the run, {@link #assertConclusive} fails instead.
      *
      * @return this
      */

@@ -197,10 +197,10 @@ public final class Faults implements AutoCloseable {
     }
 
     /**
-     * Moves partition leadership away from a node. For each partition that the node leads, another in-sync replica takes over. To clients
-     * this looks like a controlled shutdown, but the node keeps running. This method reorders the replicas with
-     * {@code alterPartitionReassignments} and then calls {@code electLeaders}. It uses only the admin client, so it also works on clusters
-     * from {@link TestCluster#connect}. Requires Kafka 2.4 or later.
+     * Moves partition leadership away from a node. For each partition that the node leads, another in-sync replica takes over. A partition
+     * that has no other in-sync replica keeps its leader. To clients this looks like a controlled shutdown, but the node keeps running.
+     * This method reorders the replicas with {@code alterPartitionReassignments} and then calls {@code electLeaders}. It uses only the
+     * admin client, so it also works on clusters from {@link TestCluster#connect}. Requires Kafka 2.4 or later.
      *
      * @param target the node
      * @return the fault; closing it restores the replica order and the preferred leaders

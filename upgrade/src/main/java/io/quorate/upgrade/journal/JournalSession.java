@@ -4,8 +4,8 @@ package io.quorate.upgrade.journal;
 import java.util.List;
 
 /**
- * An open {@link UpgradeJournal}, the durable log of one cluster's upgrade progress. A coordinator executes an upgrade. The coordinator
- * that opened the session owns the journal, and only the owner can write to the journal. Thread-safe.
+ * An open {@link UpgradeJournal}, the durable log of one cluster's upgrade progress. The session is opened by a coordinator, which is the
+ * object that runs an upgrade. That coordinator owns the journal, and only the owner can write to the journal. Thread-safe.
  */
 public interface JournalSession extends AutoCloseable {
     /** {@return the owner's fencing token, which is at least 1 and higher than the token of every previous owner} */

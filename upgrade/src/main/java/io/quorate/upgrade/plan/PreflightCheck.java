@@ -67,7 +67,7 @@ public enum PreflightCheck {
     DATA_LOSS,
     /**
      * This check appears only in plans that an earlier Quorate release saved. If the new settings would make brokers reject clients, the
-     * current release reports a warning under {@link #CONFIGS}. An override of this check is still accepted.
+     * current Quorate release reports a warning under {@link #CONFIGS}. An override of this check is still accepted.
      */
     CLIENT_BREAK;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The results of the preflight checks, which run before an upgrade starts.
+ * The results of the preflight checks, which run before an upgrade, a rolling restart or a migration starts.
  *
  * @param findings one finding for each check that was made, in the order of {@link PreflightCheck}
  */
@@ -23,12 +23,12 @@ public record PreflightReport(List<PreflightFinding> findings) {
         return findings.stream().noneMatch(PreflightFinding::blocks);
     }
 
-    /** {@return the findings that block the upgrade} */
+    /** {@return the findings that block the plan} */
     public List<PreflightFinding> blocking() {
         return findings.stream().filter(PreflightFinding::blocks).toList();
     }
 
-    /** {@return the findings that would have blocked the upgrade but were overridden} Use this list for auditing. */
+    /** {@return the findings that would have blocked the plan but were overridden} Use this list for auditing. */
     public List<PreflightFinding> overridden() {
         return findings.stream().filter(found -> found.override().isPresent()).toList();
     }

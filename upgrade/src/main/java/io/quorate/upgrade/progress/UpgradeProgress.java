@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A snapshot of the progress of a run, which is one execution of an upgrade, a rolling restart or a rollback.
+ * A snapshot of the progress of a run, which is one execution of an upgrade, a rolling restart, a rollback or a migration.
  *
  * @param at the time of the snapshot
  * @param phase the current phase
