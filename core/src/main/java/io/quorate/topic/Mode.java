@@ -12,7 +12,7 @@ public enum Mode {
     VALIDATE,
     /** Creates declared topics that do not exist. */
     CREATE_MISSING,
-    /** Also sets configs if the change is {@link Risk#SAFE}, which means that clients keep working and no records are lost. */
+    /** Also sets configs if the change is {@link Risk#SAFE}, which means that it is unlikely to break clients or lose records. */
     RECONCILE_SAFE,
     /** Also makes risky changes, if you have accepted the risk for that topic with a {@link TopicConsent}. */
     RECONCILE,

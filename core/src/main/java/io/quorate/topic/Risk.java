@@ -14,9 +14,9 @@ public enum Risk {
     /** Keys map to different partitions, so per-key ordering is lost across the change. */
     ORDERING("maps keys to different partitions"),
     /**
-     * The topic may lose records that its current configs retain. This risk also covers adding partitions to a topic that is compacted, or
-     * whose policy declares that per-key order matters. Adding partitions deletes nothing, but permanently separates a key's new records
-     * from its old ones.
+     * The topic may lose records that its current configs retain. This risk also covers adding partitions to a topic that is compacted or
+     * co-partitioned, or whose policy declares that per-key order matters. Adding partitions deletes nothing, but permanently separates a
+     * key's new records from its old ones.
      */
     DATA_LOSS("may delete records that are currently retained"),
     /** Fewer failures are tolerated after the change. */

@@ -57,7 +57,7 @@ public sealed interface TopicDrift extends Finding {
         return Severity.VIOLATION;
     }
 
-    /** {@return whether {@code TopicReconciler} can fix the drift, provided that you accept each risk with a {@link TopicConsent}} */
+    /** {@return whether {@code TopicReconciler} can fix the drift, provided that you give any required {@link TopicConsent}} */
     default boolean isFixableOnline() {
         return risk() == Risk.SAFE || risk().canBeConsentedTo();
     }

@@ -202,8 +202,8 @@ public final class Reassignments {
      * were created on that broker or log dir after planning.
      *
      * <p>A topic filter is stored as the names of the topics that it matched, so the plan excludes topics that were created later. Some
-     * goals, such as a decommission, cover whole brokers. If a new topic has replicas on those brokers and the plan has a filter, the plan
-     * is refused, because the original filter might have matched the new topic.
+     * goals, such as a decommission, cover whole brokers. If a plan has such a goal and a filter, and a new topic has replicas on those
+     * brokers, the plan is refused, because the original filter might have matched the new topic.
      *
      * @param json the result of {@link ReassignmentPlan#toJson()}
      * @return the plan, with the same {@link ReassignmentPlan#fingerprint()} (its SHA-256 digest). The plan has problems if the cluster

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A warning about a condition that a {@link DurabilityPlan} cannot fix. The plan makes a cluster meet a {@link DurabilityPolicy}, which
- * specifies the replication factor, {@code min.insync.replicas} and number of controllers. Advice does not make the plan invalid.
+ * A warning about a condition that keeps a cluster from meeting its {@link DurabilityPolicy}. A {@link DurabilityPlan} cannot fix the
+ * condition. The policy specifies the replication factor, {@code min.insync.replicas} and number of controllers. Advice does not make the
+ * plan invalid.
  */
 public sealed interface DurabilityAdvice extends Finding {
     /** {@return what was found and what to do about it} */
