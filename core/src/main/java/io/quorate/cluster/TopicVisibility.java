@@ -101,8 +101,8 @@ public final class TopicVisibility {
 
     /**
      * {@return the visibility under the assumption that the principal sees every topic} {@code UNKNOWN} becomes {@code ASSUMED_COMPLETE},
-     * and any other status stays the same. However, {@code UNKNOWN} also stays the same if an ACL denies the principal access to a specific
-     * topic name. Such an ACL contradicts the assumption, even if no topic with that name is known to exist.
+     * unless an ACL denies the principal access to a specific topic name. Such an ACL contradicts the assumption, even if no topic with
+     * that name is known to exist. Any other status stays the same.
      */
     public TopicVisibility acknowledged() {
         return acknowledgeable ? new TopicVisibility(Status.ASSUMED_COMPLETE, Set.of(), Optional.empty(), false) : this;

@@ -22,8 +22,8 @@ public enum HealthSection {
     /** Topics, their partitions, leaders and in-sync replicas. */
     TOPICS,
     /**
-     * {@code min.insync.replicas} and the other topic configs. Some Kafka services do not report the replicas of a partition. The health
-     * check reports those missing replica lists under this section too.
+     * {@code min.insync.replicas} and the other topic configs. Some managed Kafka services do not report the replicas of a partition. The
+     * health check then treats this section as incomplete.
      */
     TOPIC_CONFIGS,
     /** The per-broker configs. */

@@ -27,9 +27,9 @@ import java.util.OptionalInt;
  * </ol>
  *
  * <p>The services in a Compose file are grouped into clusters by the controllers or the ZooKeeper ensemble that they are configured to use,
- * so one file can contain several clusters. If one of these clusters has fewer brokers than its replication factor, the services were
- * probably meant to form one cluster. The linter then checks the services as one cluster and reports an error. However, if each cluster has
- * its own cluster id, the linter still checks the clusters separately.
+ * so one file can contain several clusters. If one of these clusters has too few brokers for its configured replication factors or min ISR,
+ * all Kafka services in the file were probably meant to form one cluster. The linter then checks them all as one cluster, and reports their
+ * mismatch as an error. However, if each cluster has its own cluster id, the linter still checks the clusters separately.
  *
  * <p>The linter reports a problem with ports or node placement only if the files prove the mistake. {@link LintRule#K05} reports a voter
  * whose port is missing from its Kubernetes Service. This check applies only if the Service is defined in the files and is not headless. If

@@ -75,8 +75,8 @@ public final class TopicDeletionPlan implements Plan {
     }
 
     /**
-     * {@return one entry per group for each partition that the group has not read to the end} {@link Observed#gaps()} lists everything that
-     * could not be read.
+     * {@return one entry per group for each partition that the group has not read to the end} {@link Observed#gaps()} lists the information
+     * that Quorate could not get from the cluster.
      */
     public Observed<List<AffectedGroup>> groups() {
         return records.groups();

@@ -89,9 +89,9 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Plans the steps. Changes nothing. If a replica is added on a broker with a stricter retention or cleanup policy than the leader, this
-     * method only adds a note to the plan. The reason is that {@code state} does not show whether existing records would be deleted.
-     * Quorate checks for that loss before it starts the plan.
+     * Plans the steps. Changes nothing. If a replica is added on a broker with a stricter retention or cleanup policy than the leader, the
+     * plan is not blocked, but has a note about the risk. The reason is that {@code state} does not show whether existing records would be
+     * deleted. Quorate checks the records before it starts the plan.
      *
      * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
      * @return the plan, which has problems if it cannot be run

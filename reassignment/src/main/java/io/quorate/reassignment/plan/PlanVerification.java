@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * @param findings the errors in the plan, each with the values involved; empty if its figures are correct and it violates no constraint
  * @param drift the changes in the cluster since the plan was made; empty if there are none
  * @param recomputed the number of replicas and bytes that the plan moves, as counted by the check, with a lower bound for each. No plan
- *     with the same constraints and balance can move less than the bound. If the plan derives a bound from the surplus or deficit of
- *     certain brokers ({@link MovementBound#cut()}), the check uses the same brokers to recompute that bound
+ *     with the same constraints and balance can move less than the bound. If the plan names the brokers from which it computed a bound
+ *     ({@link MovementBound#cut()}), the check recomputes that bound from the same brokers
  */
 public record PlanVerification(List<String> findings, List<String> drift, MovementBound recomputed) {
     /** Copies the lists. */

@@ -75,6 +75,7 @@ public final class ReassignmentPlanner {
     }
 
     /**
+     * Plans from a replica map, for example one that was read from files.
      *
      * @param clusterId the cluster's id; empty if unknown
      * @param cluster the current replica placement

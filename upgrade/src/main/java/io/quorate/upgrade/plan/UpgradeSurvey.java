@@ -183,7 +183,10 @@ public final class UpgradeSurvey {
         return migratingControllers;
     }
 
-    /** {@return the registered controllers, including nodes that are no longer controllers} They are read only to plan an upgrade. */
+    /**
+     * {@return the registered controllers, including nodes that are no longer controllers} Quorate reads the registrations only when it
+     * plans an upgrade.
+     */
     public Observed<Set<Integer>> registeredControllers() {
         return registeredControllers;
     }
@@ -195,7 +198,7 @@ public final class UpgradeSurvey {
 
     /**
      * {@return the brokers' config values, by broker id and config key} Each list has the value from every config source, with the highest
-     * precedence first. The values are read only if the upgrade request changes settings.
+     * precedence first. Quorate reads the values only if the upgrade request changes settings.
      */
     public Map<Integer, Map<String, List<ConfigValue>>> brokerSettings() {
         return brokerSettings;
@@ -441,9 +444,9 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets how old the records of each topic are. If not set, the planner cannot tell whether a setting would delete or reject records,
-         * so it reports a warning instead of refusing the plan. The settings that caused the warning are then checked when the plan is
-         * executed, before the first node is stopped.
+         * Sets how old the records of each topic are. If not set, the planner cannot tell whether a requested broker setting would delete
+         * or reject records, so it reports a warning instead of refusing the plan. The settings that caused the warning are then checked
+         * when the plan is executed, before the first node is stopped.
          *
          * @param section for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out
          * @return this builder

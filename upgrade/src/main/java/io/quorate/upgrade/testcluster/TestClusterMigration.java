@@ -165,7 +165,8 @@ public final class TestClusterMigration {
     }
 
     /**
-     * Returns the migration. The given {@link Upgrades} determines its settings, how it restarts nodes and where it stores its progress.
+     * Returns the migration. The given {@link Upgrades} determines the migration's settings, how nodes are restarted and where progress is
+     * stored.
      *
      * @param upgrades the {@code Upgrades} instance for this cluster
      * @return the migration
