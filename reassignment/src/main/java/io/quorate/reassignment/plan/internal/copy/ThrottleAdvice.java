@@ -63,10 +63,13 @@ public final class ThrottleAdvice {
         double growth = loads.stream().mapToDouble(Load::growth).max().orElse(0);
         long megabytes = Math.max(USUAL_THROTTLE_MB, 10 * (long) Math.ceil(HEADROOM * growth / MEGABYTE / 10));
         Load busiest = Collections.max(loads, Comparator.comparingDouble(load -> load.secondsAt(megabytes)));
-        long minutes = (long) Math.ceil(busiest.secondsAt(megabytes) / 60);
-        return Optional.of("Set a throttle. At " + megabytes + " MB/s, the busiest broker needs "
+        double seconds = busiest.secondsAt(megabytes);
+        Duration time = seconds < 60
+                ? Duration.ofSeconds((long) Math.ceil(seconds))
+                : Duration.ofMinutes((long) Math.ceil(seconds / 60));
+        return Optional.of("Use a throttle. At " + megabytes + " MB/s, the busiest broker needs "
                 + (growth > 0 ? "about " : "at least ")
-                + Text.elapsed(Duration.ofMinutes(minutes)) + " for its " + Text.bytes(busiest.bytes())
+                + Text.elapsed(time) + " for its " + Text.bytes(busiest.bytes())
                 + ". Stay below the brokers' spare network and disk bandwidth, and above the write rate of the moving partitions times their replication factor"
                 + (knowsTraffic ? " (up to " + Text.bytes((long) growth) + "/s on one broker)." : "."));
     }
