@@ -29,6 +29,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.NotControllerException;
 
 /** Reassignments, leader elections and log dirs. */
 public final class ReplicaCalls {
@@ -109,6 +110,16 @@ public final class ReplicaCalls {
 
     /** An election that is not needed is no error. An unclean one takes the first live replica in the list. */
     public Map<TopicPartition, KafkaException> electLeaders(ElectionType type, Collection<TopicPartition> partitions) {
+        Map<TopicPartition, KafkaException> failures = sendElection(type, partitions);
+        if (failures.values().stream().anyMatch(NotControllerException.class::isInstance)) {
+            // Admin would send the caller's next attempts to the former controller too, until its metadata expires.
+            // This read makes it find the new one. ALTER implies the ACL for it.
+            var unused = reassignments(Set.of(partitions.iterator().next())).error();
+        }
+        return failures;
+    }
+
+    private Map<TopicPartition, KafkaException> sendElection(ElectionType type, Collection<TopicPartition> partitions) {
         return calls.write(
                 partitions,
                 new Call<TopicPartition, TopicPartition>("ElectLeaders", (batch, timeoutMs) -> {
