@@ -66,7 +66,9 @@ class MovedControllerIT {
             return admin.describeTopics(List.of("orders"), new DescribeTopicsOptions().timeoutMs(2000))
                     .allTopicNames()
                     .get()
-                    .get("orders")
+                    .values()
+                    .iterator()
+                    .next()
                     .partitions()
                     .get(0);
         }
