@@ -224,9 +224,9 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Assigns a rack to each node that you have added so far. Racks are assigned round-robin, separately for controllers, brokers and
-     * combined nodes. By default, each node keeps the rack that it was declared with. When you
-     * {@linkplain ClusterTopology#changeFrom change an existing cluster}, the nodes that stay in the cluster keep their current racks.
+     * Assigns a rack to each node that you have added so far, replacing any rack that the node was declared with. Racks are assigned
+     * round-robin, separately for controllers, brokers and combined nodes. If you do not call this method, the declared racks apply. When
+     * you {@linkplain ClusterTopology#changeFrom change an existing cluster}, the nodes that stay in the cluster keep their current racks.
      *
      * @param racks the racks
      * @return this builder
@@ -253,8 +253,8 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Sets the default durability of topics. If not set, the replication factor is 3 (or the number of brokers, if lower), and all replicas
-     * but one must be in sync for a write with {@code acks=all} to succeed.
+     * Sets the default durability of topics. If not set, the replication factor is 3 (or the number of brokers, if lower), and
+     * {@code min.insync.replicas} is one less than the replication factor, but at least 1.
      *
      * @param defaults the defaults
      * @return this builder

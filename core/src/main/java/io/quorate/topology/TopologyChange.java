@@ -151,9 +151,10 @@ public final class TopologyChange {
      * Returns the properties that the {@link Action#RESTART} step sets in a node's properties file.
      * {@code UpgradeRequest.restartFor(change)} applies them.
      *
-     * <p>The result omits keys that have a dynamic config value. Brokers report neither secrets nor the settings of plugins, so a change to
-     * those settings alone causes no restart. If the node restarts for another reason, the result includes {@code super.users} and every
-     * secret or plugin setting that the topology declares as a property.
+     * <p>If the change was planned from the running cluster, some values in the node's current file are unknown. A key whose value is
+     * overridden by a dynamic config is omitted from the result. Brokers do not report secrets, plugin settings or {@code super.users}, so
+     * a change to those settings alone causes no restart. If the node restarts for another reason, the result includes the topology's
+     * {@code super.users}, and every secret or plugin setting that the topology declares as a property.
      *
      * <p>The settings of some nodes, such as dedicated controllers, cannot be read. For such a node, Quorate infers the changes from the
      * other nodes: if a setting changes on at least one of them, the result includes that setting for this node too. However, the node's

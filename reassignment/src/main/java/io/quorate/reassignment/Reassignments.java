@@ -55,13 +55,13 @@ import org.apache.kafka.common.TopicPartition;
  * {@linkplain DurabilityPlan durability plans}, which make a cluster survive the loss of a broker. For timeouts and other settings, use
  * {@link ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
  *
- * <p>Planning includes a retention check, because the retention time, retention size and cleanup policy can differ between brokers. The
- * check compares a partition's current leader with each broker that receives a replica or leadership. If the receiving broker would delete
- * records that the leader keeps, the plan is refused. To accept the loss, use {@link ReassignmentRequest.Builder#allowDataLossOn}. If the
- * receiving broker would delete records sooner than the leader, but no existing record is affected yet, the plan has a warning and is not
- * refused. The check does not refuse a plan merely because configs or offsets cannot be read. A run (one execution of a plan) repeats the
- * check while it moves replicas, using configs that are up to a minute old. If the check finds that records would be deleted, the run
- * cancels its reassignments and stops. A rollback skips the retention check.
+ * <p>Planning includes a retention check, because a topic without its own retention time, retention size or cleanup policy inherits the
+ * defaults of each broker, and those defaults can differ. The check compares a partition's current leader with each broker that receives a
+ * replica or leadership. If the receiving broker would delete records that the leader keeps, the plan is refused. To accept the loss, use
+ * {@link ReassignmentRequest.Builder#allowDataLossOn}. If the receiving broker would delete records sooner than the leader, but no existing
+ * record is affected yet, the plan has a warning and is not refused. The check does not refuse a plan merely because configs or offsets
+ * cannot be read. A run (one execution of a plan) repeats the check while it moves replicas, using configs that are up to a minute old. If
+ * the check finds that records would be deleted, the run cancels its reassignments and stops. A rollback skips the retention check.
  *
  * <p>Needs Kafka 2.4 or later. Immutable and thread-safe.
  */
@@ -89,7 +89,7 @@ public final class Reassignments {
      * Sets the maximum rate at which each broker may send and receive data for the moves. If not set, nothing is throttled.
      *
      * @param rate the throttle rate, which must be at least 1 MB/s. It must also exceed the product of the moving partitions' write rate
-     *     and replication factor
+     *     and replication factor, because traffic to in-sync followers also uses up the leader's throttle
      * @return a copy with this setting
      */
     public Reassignments throttle(DataRate rate) {
@@ -201,13 +201,13 @@ public final class Reassignments {
      * and the same moves, except for the moves of deleted topics. A run that empties a broker or a log dir also moves the replicas that
      * were created on that broker or log dir after planning.
      *
-     * <p>A topic filter is stored as the names of the topics that it matched, so the plan excludes topics that were created later. Some
-     * goals, such as a decommission, cover whole brokers. If a plan has such a goal and a filter, and a new topic has replicas on those
-     * brokers, the plan is refused, because the original filter might have matched the new topic.
+     * <p>A topic filter is stored as the names of the topics that it matched, so the plan excludes topics that were created later. However,
+     * some goals, such as a decommission, cover whole brokers. If a filtered plan has such a goal, and a new topic has replicas on those
+     * brokers, this method throws {@code PlanChangedException}, because the original filter might have matched the new topic.
      *
      * @param json the result of {@link ReassignmentPlan#toJson()}
      * @return the plan, with the same {@link ReassignmentPlan#fingerprint()} (its SHA-256 digest). The plan has problems if the cluster
-     *     could not be read completely, or if the retention or cleanup policy of a receiving broker would delete existing records
+     *     could not be read completely, or if the plan fails the {@linkplain Reassignments retention check}
      * @throws io.quorate.result.PlanChangedException if a partition or a receiving broker has changed, or the moves no longer reach the
      *     goal
      * @throws IllegalArgumentException if {@code json} is not the JSON of an executable reassignment plan
@@ -277,8 +277,9 @@ public final class Reassignments {
      * <p>The resumed run keeps its goal and its id. If the run had redirected a move to another broker, for example because the planned
      * broker was offline, that move keeps its new destination. A run that was being cancelled continues its rollback. The run also keeps
      * its throttle and time window, unless this instance sets new ones. The {@linkplain #limits(AdmissionLimits) limits} always come from
-     * this instance. To abandon the run, make a new plan. If a run finished without reaching its goal ({@code INCOMPLETE}), you also need a
-     * new plan to continue. This method throws the same exceptions as {@link #start(ReassignmentPlan)}.
+     * this instance. To abandon the run instead, start a new plan with the same journal. This method does not resume a run that finished
+     * without reaching its goal ({@code INCOMPLETE}); to reach that goal, make a new plan. This method throws the same exceptions as
+     * {@link #start(ReassignmentPlan)}.
      *
      * <p>If {@linkplain io.quorate.claim.Claims claims} (expiring locks) are enabled, a run claims its brokers, so that other Quorate tools
      * leave them alone. This method blocks until the claims of a killed process have expired, which takes up to 30 s by default. If the
@@ -301,9 +302,9 @@ public final class Reassignments {
      * Uses only the journal to resume a durability run that stopped early while it was moving replicas. A run that stopped in any other
      * step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
      *
-     * <p>If a broker has died while receiving replicas, the run copies those replicas to another broker. However, if the dead broker had
-     * already received some replicas in full, you must start the dead broker before you can resume the run. Alternatively, decommission the
-     * dead broker, using the same journal, and make a new durability plan.
+     * <p>If a broker died while it was receiving replicas, the resumed run sends the unfinished copies to another broker. However, the run
+     * cannot be resumed while the dead broker holds a complete replica, even one that this run copied. In that case, either start the
+     * broker and then resume the run, or decommission the broker with the same journal and then make a new durability plan.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive

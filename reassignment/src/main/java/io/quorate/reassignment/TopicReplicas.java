@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 
 /**
  * Changes the replication factor of each topic to its declared value. {@link io.quorate.topic.apply.TopicReconciler} discovers this class
- * automatically, and uses it in mode {@link io.quorate.topic.Mode#REASSIGN}. A journal stores the progress of a reassignment, so that it
- * can be resumed after a crash. To use a journal or to receive events, create your own instance:
+ * automatically, and uses it in mode {@link io.quorate.topic.Mode#REASSIGN}. To receive events, or to store the progress in a journal so
+ * that a reassignment can be resumed after a crash, create your own instance:
  *
  * <pre>{@code
  * TopicReconciler topics = TopicReconciler.builder(admin)

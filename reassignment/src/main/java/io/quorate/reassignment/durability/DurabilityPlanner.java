@@ -89,9 +89,9 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Plans the steps. Changes nothing. If a replica is added on a broker with a stricter retention or cleanup policy than the leader, the
-     * plan is not blocked, but has a note about the risk. The reason is that {@code state} does not show whether existing records would be
-     * deleted. Quorate checks the records before it starts the plan.
+     * Plans the steps. Changes nothing. A topic without its own retention or cleanup settings inherits each broker's defaults, so a broker
+     * that receives a replica might delete records that the leader keeps. {@code state} does not show whether such records exist, so this
+     * method only adds a note about the risk, and does not refuse the plan. Quorate checks the records before it starts the plan.
      *
      * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
      * @return the plan, which has problems if it cannot be run
@@ -101,8 +101,8 @@ public final class DurabilityPlanner {
     }
 
     /**
-     * Plans the steps, and reports a problem if the retention or cleanup policy of a receiving broker would delete existing records.
-     * Changes nothing.
+     * Plans the steps, and reports a problem if a topic would lose existing records by inheriting the retention or cleanup defaults of a
+     * broker that receives a replica or leadership. Changes nothing.
      *
      * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
      * @param oldestRecords returns the timestamp of the first record of each partition, if known. The function is called only if a

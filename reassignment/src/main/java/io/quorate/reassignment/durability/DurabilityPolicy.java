@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. The default is {@code DurabilityPolicy.builder().build()}. It requires three controllers. For all topics, including
  * internal topics, it requires three replicas and {@code min.insync.replicas=2}.
  *
- * <p>A plan lists the steps that make a cluster meet the policy. The principal might not be authorized to describe every topic. If a plan
- * retires (permanently removes) a node or raises the default {@code min.insync.replicas}, the plan affects all topics. Such a plan is
- * refused unless Quorate can confirm that all topics are visible. Any other plan changes only the visible topics. If there could be a
- * hidden topic to which the policy applies, the check of the cluster ({@link DurabilityChecklist}) reports that the policy is not met.
+ * <p>A plan lists the steps that make a cluster meet the policy. If a plan retires (permanently removes) a node or raises the default
+ * {@code min.insync.replicas}, it affects all topics, so it is refused unless Quorate can confirm that the principal may describe every
+ * topic. Any other plan changes only the topics that the principal may describe. If the policy might apply to a topic that is hidden from
+ * the principal, the {@link DurabilityChecklist} reports that the policy is not met.
  *
  * <p>Planning needs read access to the broker configs and, with KRaft, the quorum. With ZooKeeper, a plan has no quorum steps.
  */

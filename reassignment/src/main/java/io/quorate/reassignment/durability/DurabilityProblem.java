@@ -142,9 +142,9 @@ public sealed interface DurabilityProblem extends Finding {
      * A partition has no leader, so it cannot be copied.
      *
      * @param partition the partition
-     * @param candidates the brokers that could lead the partition. One of these brokers must come back. They are the replicas in the ISR
-     *     and the eligible leader replicas (ELR). If both sets are empty, the last known ELR is used. If these rules select no replica, all
-     *     replicas are candidates
+     * @param candidates the brokers that could lead the partition, one of which must come back. These are the members of the ISR and the
+     *     eligible leader replicas (ELR). If both sets are empty, the candidates are the members of the last known ELR. If there is still
+     *     no candidate, the list contains all replicas
      */
     record OfflinePartition(TopicPartition partition, List<Integer> candidates) implements DurabilityProblem {
         /** Copies the ids. */

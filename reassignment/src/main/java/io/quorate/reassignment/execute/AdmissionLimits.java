@@ -37,7 +37,7 @@ public final class AdmissionLimits {
      * The order in which a run starts equally urgent moves. If moves differ in urgency, the more urgent move starts first. A move is most
      * urgent if its partition has a replica on an offline broker or a failed disk, and the partition's ISR is at or below
      * {@code min.insync.replicas}. A move is least urgent if its partition is under-replicated but has no replica on an offline broker or a
-     * failed disk.
+     * failed disk, because that partition is already catching up and should not be disturbed.
      */
     public enum Order {
         /** Small partitions move first, so that many moves finish early. */

@@ -84,10 +84,10 @@ import org.apache.kafka.common.KafkaException;
  * measure the balance again, so a new plan may still have moves.
  *
  * <p>After changing a throttle rate or {@code cordoned.log.dirs}, a run waits up to 10 s for the broker to report the new value. If the
- * wait times out, the run continues and adds a warning to {@link ReassignmentResult#facts()}. In that case, check the broker's config
- * before you start another run. Before a run changes a config, the run saves the value that the broker reports. The run restores that value
- * at the end. If the broker still reports an outdated value, the next run could save and restore that outdated value.
- * {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning about such a timeout, but do not add it to their results.
+ * wait times out, the run continues and adds a warning to {@link ReassignmentResult#facts()}. In that case, check that the broker reports
+ * the new value before you start another run. Each run saves the reported value before it changes a config, and restores the saved value at
+ * the end, so the next run could otherwise restore an outdated value. {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning
+ * about such a timeout, but do not add it to their results.
  *
  * <p>Kafka loses the leader epochs when the leader replica of an empty partition moves to another log dir (KAFKA-15608), so followers
  * cannot fetch until the next record is written. As a workaround, a run hands the leadership to a follower and back. This handover is
@@ -198,9 +198,10 @@ public final class ReassignmentExecutor {
      *
      * @param plan the plan to execute
      * @return a handle for monitoring and controlling the run
-     * @throws PlanRejectedException if the plan has problems, a receiving broker is offline, or a receiving broker's retention or cleanup
-     *     policy would delete existing records. Also thrown if another client's reassignments conflict with the plan under
-     *     {@link ForeignReassignments#REFUSE}, or if the principal is not authorized to describe the topics needed to verify the goal
+     * @throws PlanRejectedException if the plan has problems, a receiving broker is offline, or the
+     *     {@linkplain io.quorate.reassignment.Reassignments retention check} finds that a receiving broker would delete records that the
+     *     leader keeps. Also thrown if another client's reassignments conflict with the plan under {@link ForeignReassignments#REFUSE}, or
+     *     if the principal is not authorized to describe the topics needed to verify the goal
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal of this cluster
      * @throws io.quorate.claim.ClaimException if another tool has claimed (locked) a broker of the plan, or the claims cannot be read
@@ -563,13 +564,13 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the time after which listeners get a {@code Stalled} event if a new replica's lag has not decreased. The default is 1
-         * minute.
+         * Sets how long a run waits before it warns listeners about a lack of progress. The default is 1 minute. If a new replica's lag has
+         * not decreased for this long, listeners get a {@code Stalled} event. If another step of the run, such as a move between log dirs,
+         * makes no progress for this long, and for at least 15 s, listeners get a {@code Holding} event.
          *
-         * <p>If producers write faster than a replica is copied, listeners also get a {@code Holding} event, which explains the delay. This
-         * event is sent after 15 s at the earliest, and then every minute. If the throttle is too low, the event recommends a rate that is
-         * enough for all moves on the same brokers. The time set here also applies to the other steps of a run, such as a move between log
-         * dirs. If such a step makes no progress for this long, listeners get a {@code Holding} event.
+         * <p>If a replica's lag does not decrease because producers write faster than the replica is copied, listeners also get a
+         * {@code Holding} event that explains the delay. This event is sent after the time set here, but after 15 s at the earliest, and
+         * then every minute. If the throttle is too low, the event recommends a rate that is enough for all moves on the same brokers.
          *
          * @param time the time without progress; must be positive
          * @return this builder
@@ -595,9 +596,9 @@ public final class ReassignmentExecutor {
         /**
          * Sets how long a broker may be offline before the run tries to redirect the moves that have this broker as their destination. To
          * redirect a move, the run cancels it and copies the replica to another broker instead. The default is 30 s. The run extends this
-         * time by one second for each copied MB that a cancellation would discard, up to 30 minutes. The time is not extended if the broker
-         * is receiving a partition whose ISR has shrunk to {@code min.insync.replicas}. A move is redirected only if the new placement
-         * satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the offline broker until the
+         * time by one second for each copied MB that a cancellation would discard, but by at most 30 minutes. The time is not extended if
+         * the broker is receiving a partition whose ISR has shrunk to {@code min.insync.replicas}. A move is redirected only if the new
+         * placement satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the offline broker until the
          * {@linkplain #stallTimeout stall timeout}.
          *
          * @param grace the grace period; must be positive

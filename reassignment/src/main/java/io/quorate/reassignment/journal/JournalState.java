@@ -107,7 +107,7 @@ public final class JournalState implements Consumer<JournalRecord> {
 
     /**
      * {@return whether the run is {@linkplain #isResumable() resumable} and its last attempt did not finish} An attempt begins each time
-     * that a process starts or resumes the run. A call to {@code resume()} on the executor would continue an interrupted run.
+     * that a process starts or resumes the run. If the result is true, the executor's {@code resume()} can continue the run.
      */
     public boolean isInterrupted() {
         return isResumable() && !incomplete;

@@ -19,9 +19,9 @@ import java.util.Objects;
  * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a
  * {@link JournalOwnershipException} if the lease is renewed. If the lease expires, the second process takes over and fences the earlier
  * owner's transactional producer. The {@code transactional.id} is {@code quorate-reassignment-} followed by the id of the cluster whose
- * partitions are reassigned. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. If the
- * owner runs a Quorate version from 2026-12-26 or earlier (see the changelog), the owner writes no lease and is fenced immediately. Readers
- * see committed records only.
+ * partitions are reassigned. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. An
+ * owner that runs a Quorate version from 2026-12-26 or earlier (see the changelog) writes no lease, so a second process fences it without
+ * waiting. The journal reads only committed records from the topic.
  *
  * <p>If the topic does not exist, the journal creates it with one partition and three replicas. If the cluster has fewer than three
  * brokers, the topic gets one replica per broker. The topic's {@code min.insync.replicas} is one less than its replication factor, but at
