@@ -50,13 +50,14 @@ import org.jspecify.annotations.Nullable;
  * {@code FAILED} for a start offset beyond the log end, an unreadable record or a corrupt batch. The gap for a corrupt batch names the
  * batch's offsets.
  *
- * <p>If a new leader cannot report its log end offset, the read ends at the last record that a consumer can fetch, and
- * {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless {@code fetch.max.bytes} is set.
+ * <p>A newly elected leader cannot report its log end offset until its high watermark has caught up. In that case, the read ends at the
+ * last record that a consumer can fetch, and {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless
+ * {@code fetch.max.bytes} is set.
  *
- * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Without {@code DESCRIBE_CONFIGS}, Quorate cannot tell
- * that a topic is compacted. If you then send a record without a key to a compacted topic, the record reaches the broker, which rejects the
- * whole batch. With {@code auto.create.topics.enable}, a topic that is deleted during a write may be created again, because a producer
- * cannot opt out of automatic topic creation.
+ * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Quorate refuses to send a record without a key to a
+ * compacted topic, but this check needs {@code DESCRIBE_CONFIGS} on the topic. Without that ACL, the record reaches the broker, which
+ * rejects the whole batch. With {@code auto.create.topics.enable}, a topic that is deleted during a write may be created again, because a
+ * producer cannot opt out of automatic topic creation.
  */
 public final class Records {
     private final Cluster cluster;
@@ -223,19 +224,19 @@ public final class Records {
      * and the heap allow, up to 512 KB. Without {@code DESCRIBE_CONFIGS} on the target, batches are at most 16 KB instead. Records without
      * a key go to one partition until a batch is full, and then to another.
      *
-     * <p>If the target is compacted, the newest source record of each key, which may be a tombstone, replaces the target's value for that
-     * key. A record is therefore not copied to a compacted target if another source partition has a record with the same key and a later
-     * timestamp. This comparison includes records before the start offsets and in unselected partitions, so that you can copy a topic in
-     * parts. Those records are read and filtered, but not copied.
+     * <p>In a compacted target, the newest source record of each key, which may be a tombstone, replaces the key's value. If a key occurs
+     * in several source partitions, timestamps decide which record is newest. The copy skips a record if it has already read a newer one
+     * with the same key from another partition. So that you can copy a topic in parts, this comparison includes the records before the
+     * start offsets and in unselected partitions. Those records are read and filtered, but not copied.
      *
      * <p>If the newest record of a key cannot be determined, the copy continues, but its result is not a success. This happens if
      * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It can also happen if there are too many
      * keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. Once that memory is full, further keys are not
-     * tracked. All records of an untracked key must be in the source partition that the default partitioner would choose. Otherwise, the
-     * copy cannot determine the newest record of that key.
+     * tracked. The newest record of an untracked key is known only if all of the key's records are in the source partition that the default
+     * partitioner would choose.
      *
-     * <p>Without {@code DESCRIBE_CONFIGS} on the target, the target is treated as not compacted. The copy can then be a success, and
-     * {@link CopyResult#describe()} notes that the target may be compacted.
+     * <p>Without {@code DESCRIBE_CONFIGS} on the target, the copy cannot tell whether the target is compacted, and does not compare
+     * records. This does not make the copy fail, but {@link CopyResult#describe()} notes that some keys may now have an outdated value.
      *
      * @param query selects the records
      * @param topic the target, which must exist and not be internal

@@ -47,9 +47,8 @@ public interface Plan {
 
     /**
      * Checks that this plan matches an approved plan. The two plans must make the same changes from the same starting values, and this plan
-     * must have no new risk. There is one exception. A change is pending if it waits only for consent to its risk, or for the consumers of
-     * a group to stop. If a change was pending in the approved plan and this plan includes it, the check passes, although the fingerprints
-     * differ.
+     * must have no new risk. As an exception, this plan may include a change that the approved plan held back only because its risk had not
+     * been accepted, or because a group's consumers were still running. The check then passes, although the fingerprints differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
      * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than

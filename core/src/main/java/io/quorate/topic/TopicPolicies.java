@@ -114,10 +114,10 @@ public final class TopicPolicies {
     }
 
     /**
-     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, one declaration may own
-     * only some of the merged names. The result omits that declaration's rules. If several merged declarations have rules for all topics,
-     * validation checks all of those rules. However, only the first declaration's rules are returned by this method or written to a policy
-     * file.
+     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, validation checks the rules
+     * of every merged declaration, but this method returns only one set of rules. It returns those of the first declaration that has rules
+     * and owns either no names or all of the merged names. If there is no such declaration, the result has no rules. Only the returned
+     * rules are written to a policy file.
      */
     public TopicRules rules() {
         return scopes.stream()
@@ -189,9 +189,9 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy in which a drift is harmful only if it leaves a topic unusable or less durable than declared. An application runs the
-     * check {@code TopicReconciler.require} at start-up. If a drift is harmful, that check fails. With this option, the previous version of
-     * an application can still start after a newer version has, for example, shortened a topic's retention.
+     * Returns a copy in which a drift is harmful only if it leaves a topic unusable or less durable than declared. A harmful drift fails
+     * {@code TopicReconciler.require}, the check that an application runs at start-up. With this option, the previous version of an
+     * application can still start after a newer version has, for example, shortened a topic's retention.
      *
      * <p>The check still fails if a topic is missing, unreachable or recreated, or if access to it is denied. The check fails if a topic
      * has fewer replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy. The check fails if a
@@ -213,8 +213,8 @@ public final class TopicPolicies {
 
     /**
      * Returns a copy whose rules apply only to topics that are declared by name, match a pattern, or match an owned name or prefix.
-     * Validation then skips the topics of other teams, because a drift in those topics is never {@linkplain #isHarmful harmful}. This
-     * restriction is not written to a policy file, and is lost in a {@link #merge}.
+     * Validation then skips all other topics, such as those of other teams. A rule that those topics break would not be
+     * {@linkplain #isHarmful harmful} anyway. This restriction is not written to a policy file, and is lost in a {@link #merge}.
      *
      * @return the restricted copy. {@code TopicReconciler.require} applies this restriction automatically
      */
@@ -312,9 +312,9 @@ public final class TopicPolicies {
      *
      * <p>A different retention is harmless if the topic is declared with {@code cleanup.policy=compact}. Different compaction settings are
      * harmless if it is declared with {@code cleanup.policy=delete}. An {@linkplain TopicPolicy#isExact() exact} policy forbids undeclared
-     * config overrides. If the topic has such a policy, every violation is harmful, including those that are described above as harmless. A
-     * contradiction between patterns is always harmless. {@link #failingIfUnsafe()} makes fewer drifts count as harmful, even for an exact
-     * policy.
+     * config overrides. If the topic has such a policy, every violation is harmful, including those that are described above as harmless.
+     * If two patterns declare contradictory values, the drift that reports the contradiction is always harmless. {@link #failingIfUnsafe()}
+     * makes fewer drifts count as harmful, even for an exact policy.
      *
      * @param drift a drift that {@link #validate} reported for these policies
      * @return {@code true} if the application should not start

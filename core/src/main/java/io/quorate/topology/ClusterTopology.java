@@ -351,8 +351,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal method that checks the initial voters in generated files. These voters must not be able to bootstrap a second quorum in a
-     * running cluster. This method is public only because another Quorate package uses it.
+     * Internal method that checks that files generated from this topology cannot bootstrap a second quorum in a running cluster. This
+     * method is public only because another Quorate package uses it.
      *
      * @throws IllegalArgumentException if this topology was read from a running cluster, and controllers were then added to the topology
      */

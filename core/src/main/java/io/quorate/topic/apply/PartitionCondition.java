@@ -3,11 +3,12 @@ package io.quorate.topic.apply;
 
 /**
  * The partition filters of {@code kafka-topics.sh --describe}. Each has the same meaning as in that script. A partition can match several
- * filters, whereas {@code Quorate.health()} reports a partition without a leader only as offline.
+ * filters. For example, a partition without a leader is both {@link #UNAVAILABLE} and {@link #UNDER_MIN_ISR}.
  *
- * <p>Other parts of Quorate define these conditions differently. The health check never reports a partition as at min ISR if all its
- * replicas are in sync. {@code Partition.isUnderMinIsr} caps the min ISR at the number of replicas, as brokers do since Kafka 3.7.
- * {@code Partition.isUnderReplicated()} compares the ISR with the target replicas of an ongoing reassignment.
+ * <p>Other parts of Quorate define these conditions differently. {@code Quorate.health()} reports a partition without a leader only as
+ * offline, and never reports a partition as at min ISR if all its replicas are in sync. {@code Partition.isUnderMinIsr} caps the min ISR at
+ * the number of replicas, as brokers do since Kafka 3.7. {@code Partition.isUnderReplicated()} compares the ISR with the target replicas of
+ * an ongoing reassignment.
  */
 public enum PartitionCondition {
     /** The partition has no leader. */

@@ -103,10 +103,10 @@ public final class RecordDeletion {
      * at or after that time. The plan deletes all records before that record, but never goes beyond the last stable offset. Changes
      * nothing.
      *
-     * <p>Kafka's timestamp lookup skips records without a timestamp, as if they were old. If records without a timestamp are followed by a
-     * record that is older than the cutoff time, the plan deletes the records without a timestamp too. Otherwise, the plan keeps those
-     * records and includes a note. To find out whether the lookup skipped any records that should be kept, this method fetches the record
-     * just before the returned offset. The fetch requires both {@link #checkWith} and READ on the topic.
+     * <p>Records without a timestamp are deleted if a later record in the partition is older than the cutoff time. Otherwise, their age is
+     * unknown, so the plan keeps them and includes a note. Kafka's timestamp lookup skips such records as if they were old. To detect them,
+     * this method fetches the record just before the offset that the lookup returned. The fetch needs READ on the topic, and an instance
+     * from {@code Quorate.connect} or {@link #checkWith}.
      *
      * <p>If the method cannot fetch that record, it relies on the brokers' metadata, which reveals records without a timestamp in only two
      * cases. In the first case, an idempotent producer wrote the records, and the principal may describe producers (this needs READ on the

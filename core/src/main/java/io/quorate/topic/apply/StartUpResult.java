@@ -28,9 +28,10 @@ import java.util.stream.Stream;
 /**
  * The result of checking an application's topics at start-up. The result tells whether the application may start. The check compares the
  * topics with their declarations. Differences that {@linkplain TopicPolicies#isHarmful would harm the application} are violations; the
- * others are warnings. If you roll the application back to an older version, the check can fail. For example, if the newer version
- * shortened a topic's retention, the retention is now shorter than the older version declares. Use {@link TopicPolicies#failingIfUnsafe()}
- * to tolerate a difference such as a shorter retention. Immutable.
+ * others are warnings. Immutable.
+ *
+ * <p>The check can fail after you roll the application back. For example, if the newer version shortened a topic's retention, the topic now
+ * retains less than the older version declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate such a difference.
  */
 public final class StartUpResult implements OperationResult {
 

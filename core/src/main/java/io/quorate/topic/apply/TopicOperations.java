@@ -253,9 +253,9 @@ public final class TopicOperations {
      *
      * <p>The method refuses the change while a reassignment could give the new partitions a wrong replication factor. Kafka takes the
      * factor from an existing partition's replica list, which contains both old and new replicas during a reassignment. Without DESCRIBE on
-     * the cluster, the method cannot list reassignments. In that case, it checks each partition that has an out-of-sync replica. That
-     * partition must have the same number of replicas as at least one fully in-sync partition, or the method refuses the change. Kafka
-     * offers no way to prevent a reassignment from starting between this check and the write.
+     * the cluster, the method cannot list reassignments. It then refuses the change if a partition looks as if it is being reassigned: the
+     * partition has an out-of-sync replica, and no fully in-sync partition has the same number of replicas. Kafka offers no way to prevent
+     * a reassignment from starting between this check and the write.
      *
      * @param topic the topic name
      * @param from the current count, which guards against concurrent changes

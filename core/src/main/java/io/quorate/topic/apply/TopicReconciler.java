@@ -69,25 +69,32 @@ import org.slf4j.LoggerFactory;
  * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
  * min ISR. The broker count excludes controllers. It includes stopped brokers, except in ZooKeeper mode.
  *
- * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request for one partition. That request counts against a
- * controller mutation quota. If the cluster has dedicated controllers, the response does not reflect a min ISR that is set only on the
- * brokers. To read that value, the reconciler needs {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read, the topic
- * inherits the default min ISR. The topic then gets one replica on each broker if the cluster has up to three brokers, and the default
- * replication factor otherwise. If the cluster rejects a value that the reconciler chose, the cluster's default is used instead. The result
- * names the chosen values. These values do not become part of the policy, so later checks do not enforce them.
+ * <p>If the cluster rejects a value that the reconciler chose for a new topic, the cluster's default is used instead. The result names the
+ * chosen values. These values do not become part of the policy, so later checks do not enforce them.
+ *
+ * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request to create a topic with one partition. That request
+ * counts against a controller mutation quota. If the cluster has dedicated controllers, the response does not reflect a min ISR that is set
+ * only on the brokers. To read that value, the reconciler needs {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read,
+ * the reconciler sets no min ISR, so the new topic inherits the default. The topic then gets one replica on each broker if the cluster has
+ * up to three brokers, and the default replication factor otherwise.
  *
  * <p>During a reassignment, the reconciler compares the declaration with the target replication factor, and adds no partitions. Without
  * {@code DESCRIBE} on the cluster, it cannot list reassignments. If a partition then has more replicas than declared and a replica is out
- * of sync, the replication factor is reported as not verified. A broker's metadata can also show the old replicas shortly after a
- * reassignment has completed. Therefore, if a partition has more replicas than declared and has an out-of-sync replica on a running broker,
- * the reconciler reads the topic again for up to 5 s before it reports a drift.
+ * of sync, the replication factor is reported as not verified. Even with that ACL, a broker may still report the old replicas of a
+ * reassignment that has just completed. So if a partition has more replicas than declared and an out-of-sync replica on a running broker,
+ * the reconciler rereads the topic for up to 5 s before it reports a drift.
  *
- * <p>If a topic inherits a config, the reconciler reads the default from each broker, including synonyms such as
- * {@code log.retention.hours}. A stopped broker is assumed to have the defaults of the other brokers. However, if all replicas of a
- * partition are on stopped brokers, the reconciler assumes the worst case: the unknown default has the value that makes the planned change
- * riskiest. In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the value from the broker that
- * answers the request for the topic's configs. When a step removes an override, the topic falls back to the broker default. The reconciler
- * also assumes the worst case for that default, unless it can read the configs of all brokers that host the topic.
+ * <p>The risk of a config change can depend on defaults that the topic inherits, and brokers can have different defaults. The reconciler
+ * therefore reads the defaults of each broker, including synonyms such as {@code log.retention.hours}. These cases are special:
+ *
+ * <ul>
+ *   <li>A stopped broker is assumed to have the defaults of the other brokers. However, if all replicas of a partition are on stopped
+ *       brokers, the reconciler assumes the worst case: the unknown default has the value that makes the planned change riskiest.
+ *   <li>In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the inherited values that one broker
+ *       reports with the topic's configs.
+ *   <li>If a step removes an override, the topic falls back to the broker default. The reconciler assumes the worst case for that default,
+ *       unless it can read the configs of all brokers that host the topic.
+ * </ul>
  */
 public final class TopicReconciler {
     private final Admin admin;
@@ -175,9 +182,9 @@ public final class TopicReconciler {
      * Explains the plan that {@link #plan(TopicReport, Mode, TopicConsent...)} makes, and says which steps brokers have not validated.
      *
      * <p>Brokers validate new topics and config changes, and run their policy plug-ins on them. Partitions count against the controller
-     * mutation quota even if they are only validated. If such a quota is set, or quotas cannot be read, this method therefore groups the
-     * new topics by replication factor and configs. It asks the brokers to validate one topic from each group, with the partition count
-     * reduced to one.
+     * mutation quota even if they are only validated. If such a quota is set, or quotas cannot be read, this method therefore has the
+     * brokers validate only a sample of the new topics: one topic for each combination of replication factor and configs, with its
+     * partition count reduced to one.
      *
      * <p>If the principal is read-only or throttled, or the brokers do not respond, the method checks Apache Kafka's rules locally. Added
      * partitions are always checked locally, against the number of brokers and the KRaft controller's limit of 10,000 partitions in one
@@ -273,9 +280,9 @@ public final class TopicReconciler {
     }
 
     /**
-     * Checks the topics of an application that is starting, and logs the warnings. Changes nothing in the cluster. See {@link #ensure}. The
-     * rules in {@code policies} cover only {@linkplain TopicPolicies#forOwnTopics the application's own topics}; {@link #observe} checks
-     * all topics.
+     * Checks the topics of an application that is starting, and logs the warnings. Changes nothing in the cluster. {@link #ensure}
+     * describes the ACLs and client settings that the check needs. This method applies the rules in {@code policies} only to
+     * {@linkplain TopicPolicies#forOwnTopics the application's own topics}; to apply them to all topics, use {@link #observe}.
      *
      * @param policies the topics that the application needs
      * @param timeout the time limit for the whole check

@@ -40,7 +40,7 @@ import java.util.List;
  * <p>{@code topics} may also be a mapping: {@code orders: {partitions: 12}}. The keys of the mapping are the topic names, unless there is a
  * {@code name} or {@code matching} key in the entry. A file may have several documents, anchors and merge keys; keys that begin with
  * {@code x-} can be used to define anchors. Each document has its own {@code defaults}. A duration such as {@code 6M} is refused, because
- * it could mean months. The jar contains a JSON Schema for editors at {@code io/quorate/topic/yaml/topics.schema.json}.
+ * it could mean months or minutes. The jar contains a JSON Schema for editors at {@code io/quorate/topic/yaml/topics.schema.json}.
  *
  * <p>This class also reads topic declarations in other formats: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics
  * --create} commands in a shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that only a shell could evaluate
@@ -83,10 +83,11 @@ import java.util.List;
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *
- * <p>A script may contain wait and retry loops, may exit on an error or for {@code --help}, and may test whether the broker is up or the
- * topic exists. This class does not evaluate loop conditions, {@code break} or {@code continue}. It treats a function that probes the
- * broker as a test of whether the broker is up, even if the function also tests something else. The policies can therefore include topics
- * that the script would not create when it runs. Look for such topics when you review the first plan made from a script.
+ * <p>Despite these rules, a script may contain wait and retry loops, may exit on an error or for {@code --help}, and may test whether the
+ * broker is up or the topic exists. A call to a function that contains such a test is also allowed as a condition, even if the function
+ * tests other things too. This class does not evaluate these conditions, loop conditions, {@code break} or {@code continue}. The policies
+ * can therefore include topics that the script would not create when it runs. Look for such topics when you review the first plan made from
+ * a script.
  */
 public final class TopicPolicyFile {
     /** A file of 10,000 topics has about 2 MB. */
