@@ -7,12 +7,12 @@ import java.util.List;
  * The number of replicas and bytes that a reassignment plan moves, with a lower bound for each. No plan that achieves the same balance can
  * move less than the lower bound. The bound is not always attainable, so even an optimal plan may exceed it.
  *
- * <p>The {@link PlacementStrategy} that you requested defines what "the same balance" means. By default, another plan achieves the same
- * balance if it spreads replicas over the brokers as evenly as this plan does. This must hold for each topic, and for all topics together.
- * The lower bound on bytes applies only to plans that also distribute disk usage as evenly as this plan does. With
- * {@link PlacementStrategy#TOTALS_ONLY}, only each broker's total over all topics is compared. That strategy can balance replica counts or
- * bytes. If it balances replica counts, the number of moves normally equals the lower bound. If such a plan exceeds the bound, the plan has
- * a warning.
+ * <p>The {@link PlacementStrategy} that you requested defines what "the same balance" means. By default, another plan has the same balance
+ * if it spreads replicas over the brokers as evenly as this plan does, both for each topic and for all topics together. For the bound on
+ * bytes, the other plan must also distribute disk usage as evenly.
+ *
+ * <p>With {@link PlacementStrategy#TOTALS_ONLY}, only each broker's total over all topics is compared, as a replica count or in bytes. If
+ * replica counts are compared, the number of moves normally equals the lower bound, and the plan has a warning if it exceeds the bound.
  *
  * @param moves the number of replicas that are copied to another broker. With {@link ReassignmentGoal.EvenLogDirs}, this is the number of
  *     replicas that are copied to another log dir. A change of replica order is not counted

@@ -54,7 +54,7 @@ public record PlanWarning(Kind kind, String text) implements Finding {
          * lower maximum record size, or lacks tiered storage.
          */
         RECEIVER_SETTINGS,
-        /** Some topics use tiered storage. If the plan advises reducing retention, that advice does not apply to these topics. */
+        /** To shrink the replicas of a tiered topic, reduce its local retention. Reducing total retention deletes remote records first. */
         TIERED_STORAGE
     }
 

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 
 /**
  * The goal of a reassignment. A {@link ReassignmentRequest} combines the goal with options. The planner turns the request into a plan, and
- * a run executes the plan. The request's {@link MovementPolicy} determines which replicas the plan may move. The request's byte tolerance
- * is the fraction by which the stored bytes may deviate from their target, 5 % by default.
+ * a run executes the plan. The goals below refer to two of the options. The {@link MovementPolicy} determines which replicas the plan may
+ * move. The byte tolerance is the fraction by which the stored bytes may deviate from their target, 5 % by default.
  *
  * <pre>{@code
  * ReassignmentPlan plan = Reassignments.of(quorate).plan(ReassignmentGoal.decommission(3));
@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
  *   <li>{@code Decommission}, {@code ReplaceBroker} and {@code EvacuateLeadership} are refused, unless the names of the hidden topics are
  *       known and the request's {@linkplain ReassignmentRequest.Builder#topics topic filter} excludes all of them.
  *   <li>{@code RelieveBrokers}, {@code RelieveDisks}, {@code EvenLogDirs} and {@code EmptyLogDir} are refused.
- *   <li>{@code ExplicitTarget} and {@code MoveTopics} are allowed. {@code ChangeReplicationFactor} is allowed if it applies only to named
- *       topics. {@code MoveTopics} does not complete if one of its own topics is hidden.
+ *   <li>{@code ExplicitTarget} and {@code MoveTopics} are allowed. However, a run of {@code MoveTopics} halts if a topic that it names is
+ *       hidden. {@code ChangeReplicationFactor} is allowed if it applies only to named topics.
  *   <li>Other goals cover only the visible topics, and report this limitation.
  * </ul>
  *
@@ -138,11 +138,10 @@ public sealed interface ReassignmentGoal {
      * Moves replicas off the fullest brokers until no broker stores more than a given multiple of its fair share of the bytes. The plan
      * moves nothing else, and copies as few bytes as possible.
      *
-     * <p>The plan is empty and has a warning if the improvement would be too small. A broker's excess is the number of bytes that it stores
-     * above the limit. The improvement is large enough if the excess of at least one broker falls by more than a threshold. The threshold
-     * is {@code 0.4 * tolerance * size}. Here, {@code size} is the total size of the replicas that may move off that broker, and
-     * {@code tolerance} is the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance} (the allowed imbalance). By
-     * default, the threshold is 2 % of {@code size}.
+     * <p>Replicas move only if at least one broker's excess (the bytes that it stores above the limit) falls by more than a threshold.
+     * Otherwise, the plan is empty and has a warning. The threshold is {@code 0.4 * tolerance * size}, or 2 % of {@code size} by default.
+     * Here, {@code size} is the total size of the replicas that may move off that broker, and {@code tolerance} is the request's
+     * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance} (the allowed imbalance).
      *
      * <p>If a plan warns that a broker stays above the limit, a second plan may move more off that broker, because the planner does not try
      * every placement of large replicas.
@@ -203,13 +202,14 @@ public sealed interface ReassignmentGoal {
      * bytes, plus the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance} (the allowed imbalance). Shares are
      * proportional to disk size, if known. Nothing crosses the network, and as few bytes as possible are copied.
      *
-     * <p>The plan is empty if the improvement would be too small. A log dir's excess is the number of bytes that it stores above its limit.
-     * The improvement is large enough if the excess of any log dir falls by at least a threshold. The threshold is
-     * {@code 0.4 * tolerance * size}, where {@code size} is the total size of the replicas that may move out of that log dir. By default,
-     * the threshold is 2 % of {@code size}. Without the threshold, normal traffic would give every new plan something to move.
+     * <p>Replicas move only if at least one log dir's excess (the bytes that it stores above its limit) falls by a threshold or more.
+     * Otherwise, the plan is empty. The threshold is {@code 0.4 * tolerance * size}, or 2 % of {@code size} by default. Here, {@code size}
+     * is the total size of the replicas that may move out of that log dir. Without the threshold, normal traffic would give every new plan
+     * something to move.
      *
-     * <p>If a replica fits nowhere else, a log dir may exceed its limit by one fifth of the tolerance to take that replica. This margin is
-     * about half of the threshold, so normal traffic does not cause moves in the next plan.
+     * <p>If a replica fits nowhere else, a log dir may exceed its limit by one fifth of the tolerance (1 % by default) to take that
+     * replica. Such an excess is only about half of the threshold, so even after some normal traffic, the next plan does not move replicas
+     * to remove it.
      *
      * @param brokers the node ids of the brokers; empty for all
      */

@@ -36,10 +36,11 @@ public final class ReassignmentPlanner {
     private ReassignmentPlanner() {}
 
     /**
-     * Plans from an observed cluster state. Required data that could not be read is reported as a problem in the plan, and is never
-     * guessed. If a replica moves to a broker with stricter retention settings than the partition's leader, the plan reports only a
-     * warning. The reason is that a cluster state does not show whether that broker would delete existing records. When the plan is
-     * executed, Quorate first checks whether any records would be deleted.
+     * Plans from an observed cluster state. If required data could not be read, the planner reports a problem and never guesses.
+     *
+     * <p>Unless a topic overrides them, each replica uses the retention settings of its own broker. A new replica can therefore delete
+     * records that the leader keeps. If a receiving broker has stricter settings than the leader, this method only adds a warning, because
+     * a cluster state does not show the age of the records. When the plan is executed, Quorate first checks whether any would be deleted.
      *
      * @param state the observed brokers, topics and ongoing reassignments. Log dirs are also required, unless the goal only changes
      *     leaders. Topic configs are required if the goal changes the replication factor
@@ -51,8 +52,10 @@ public final class ReassignmentPlanner {
     }
 
     /**
-     * Plans from an observed cluster state, and reports a problem if the retention or cleanup policy of a receiving broker would delete
-     * existing records.
+     * Plans from an observed cluster state, and checks whether the new replicas would keep the existing records. Unless a topic overrides
+     * them, each replica uses the retention settings and cleanup policy of its own broker. If a receiving broker would delete records that
+     * the leader keeps, the plan has a problem, or only a warning if you {@linkplain ReassignmentRequest.Builder#allowDataLossOn allow the
+     * loss}.
      *
      * @param state the cluster, with the configs of its brokers and topics
      * @param request what to plan

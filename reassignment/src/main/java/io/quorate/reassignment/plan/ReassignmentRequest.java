@@ -344,9 +344,10 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
-         * leader keeps. If a plan would lose records on one of these brokers, the plan is accepted with a warning. By default, data loss is
-         * not allowed on any broker. This setting is stored with the plan.
+         * Lets these brokers receive replicas and leadership even if they would delete records that the current leader keeps. That can
+         * happen because a replica uses its own broker's retention settings and cleanup policy, unless the topic overrides them. By
+         * default, a plan that would lose records is refused. If the loss is on one of these brokers, the plan only has a warning. This
+         * setting is stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder
@@ -357,10 +358,11 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the relative capacities of brokers. Brokers that are not in the map have the capacity of their {@link PlacementBroker},
-         * usually 1. If neither the request nor a {@code PlacementBroker} sets a capacity, each broker's capacity is the size of its
-         * smallest log dir (reported since Kafka 3.3) times its number of log dirs. The smallest log dir is used because Kafka chooses a
-         * log dir by its partition count, not by its free space.
+         * Sets the brokers' relative capacities. A broker missing from the map has the capacity of its {@link PlacementBroker}, usually 1.
+         *
+         * <p>If the map is empty (the default) and every {@code PlacementBroker} has capacity 1, capacities are proportional to disk size,
+         * which Kafka reports since 3.3. A broker's disk size counts as the size of its smallest log dir times its number of log dirs,
+         * because Kafka chooses a log dir by its partition count, not by its free space.
          *
          * @param byBroker the capacity of each broker, by node id; each must be greater than 0
          * @return this builder

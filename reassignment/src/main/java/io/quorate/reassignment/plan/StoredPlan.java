@@ -79,8 +79,8 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the rebuilt plan} This method checks the current retention and cleanup policy of each broker that receives a replica. If
-     * those settings would delete existing records, the plan reports a problem.
+     * {@return the rebuilt plan} The plan reports a problem if a receiving broker would now delete existing records, as described in
+     * {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest, Function)}.
      * @param json the JSON returned by {@link ReassignmentPlan#toJson()}
      * @param state the cluster as it is now
      * @param oldestRecords a function that returns the timestamp of each partition's first record, omitting unknown timestamps

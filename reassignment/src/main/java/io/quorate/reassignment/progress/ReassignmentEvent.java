@@ -105,8 +105,8 @@ public sealed interface ReassignmentEvent {
     }
 
     /**
-     * A destination broker is offline, or the log dir for its new replicas has failed. The moves to that broker were
-     * cancelled. If the plan allows it, the moves are redirected to other brokers. Otherwise the moves wait for the destination broker.
+     * A destination broker is offline, or the log dir for its new replicas has failed. The moves to that broker were cancelled. Each move
+     * is redirected if another broker satisfies the plan's rack constraints, limits and goal. Otherwise, it waits for the original broker.
      *
      * @param broker its node id
      * @param cancelled the partitions that were being copied to it

@@ -20,8 +20,8 @@ public enum ReassignmentPhase {
     /** The run rolls back its moves. */
     GOING_BACK,
     /**
-     * The run removes the replication throttle and the {@code cordoned.log.dirs} values that it set. If the run has completed, the brokers
-     * that it emptied stay cordoned.
+     * The run removes its replication throttle, and uncordons the brokers that it cordoned ({@code cordoned.log.dirs}) in order to empty
+     * them. If the run has completed, the emptied brokers stay cordoned instead.
      */
     CLEANING_UP,
     /** The run has ended. */

@@ -23,9 +23,10 @@ import java.util.Optional;
  * follower. Once the running copies have finished, the throttle is removed until the window opens.
  *
  * <p>If the process that runs the reassignment crashes, the brokers keep the last throttle rate until you resume the reassignment.
- * {@link io.quorate.reassignment.Reassignments#resume()} uses the same window. If you need to continue or roll back outside the window,
- * first call {@code close()} on the running {@code ReassignmentExecution}. Then start the same plan without a window, and with the same
- * journal (the store of the reassignment's progress).
+ * {@link io.quorate.reassignment.Reassignments#resume()} uses the same window.
+ *
+ * <p>To continue or roll back a running reassignment while the window is closed, first call {@code close()} on its
+ * {@code ReassignmentExecution}. Then start the same plan without a window, and with the same journal (the store of its progress).
  */
 public final class TimeWindow {
     private final LocalTime start;

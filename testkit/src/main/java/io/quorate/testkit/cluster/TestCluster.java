@@ -274,8 +274,9 @@ public interface TestCluster extends AutoCloseable {
     void keepFiles();
 
     /**
-     * If the test {@linkplain #isOwn owns} the nodes, this method kills them all and deletes their files. The test does not own the nodes
-     * of a shared cluster, or of an existing cluster that it connected to. A second call does nothing.
+     * Closes the cluster. If the test {@linkplain #isOwn owns} the nodes, they are killed, and their files are deleted unless they are
+     * {@linkplain #keepFiles kept}. If the test only connected to the cluster, the nodes keep running. The nodes of a
+     * {@linkplain TestClusterBuilder#shared() shared} cluster normally keep running too. A second call does nothing.
      */
     @Override
     void close();

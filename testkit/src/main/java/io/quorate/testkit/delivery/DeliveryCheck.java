@@ -147,10 +147,9 @@ public final class DeliveryCheck {
      * trial burst of items without any fault. If the burst reaches the output in order, the check then keeps several items per key in
      * flight. In all other cases, an item is submitted only after the previous item with the same key has completed.
      *
-     * <p>If the input sends from a thread pool, the pool itself can reorder items that are in flight together. Before the first fault, the
-     * check tolerates small delays. If the pool creates two records of the same key in the wrong order, they count as reordered only if
-     * they were created more than 250 ms apart. From the first fault on, the check ignores the order of the pool's overlapping sends,
-     * because any thread pool can reorder its sends during a fault.
+     * <p>If the input sends from a thread pool, the pool itself can swap two items of the same key that are in flight together. Before the
+     * first fault, the check reports such a swap only if the two records were created more than 250 ms apart. From the first fault on, the
+     * check ignores such swaps, because any thread pool can reorder its sends during a fault.
      *
      * @param input the call, which is made from one thread per key
      * @return this
@@ -276,15 +275,14 @@ public final class DeliveryCheck {
 
     /**
      * Lets the check run the application as a child process. The check starts the process, kills it with SIGKILL while it is working, and
-     * restarts it. The process is terminated at the end, even if the check fails. The application must store its output outside its own
-     * process.
+     * restarts it. The check also restarts an application that exits by itself after the first fault. The process is terminated at the end,
+     * even if the check fails. The application must store its output outside its own process. The input may accept items before the
+     * application has finished starting; these items must also reach the output.
      *
-     * <p>If the application exits by itself after the first fault, the check restarts it. If the test {@linkplain TestCluster#isOwn() owns
-     * the cluster} (the test started the cluster and does not share it), the check removes the application's consumers from their groups
-     * after each exit. On any other cluster, those consumers can hold their partitions until their sessions expire. The check assumes that
-     * every group that has appeared since the application first started belongs to the application. Therefore, start any other consumers
-     * before you run the check. The input may accept items before the application has finished starting; these items must also reach the
-     * output.
+     * <p>After an exit, the application's consumers can hold their partitions until their sessions expire. To avoid this delay, the check
+     * removes them from their groups, but only if the test {@linkplain TestCluster#isOwn() owns the cluster} (it started the cluster and
+     * does not share it). The check assumes that every group that has appeared since the application first started belongs to the
+     * application. Therefore, start any other consumers before you run the check.
      *
      * @param process the application, not yet started
      * @return this
@@ -303,10 +301,10 @@ public final class DeliveryCheck {
      * <code>${quorate.instance}</code>. If either instance exits, or the new instance joins no group, the check falls back to stopping and
      * starting the application, and the report says so.
      *
-     * <p>While both instances run, the output can stall because the rebalance does not end, or because the old instance no longer reads its
-     * partitions. If such a stall lasts for {@link #timeout}, the check fails. The new instance may stay idle until the old instance has
-     * stopped. Instances that share a {@code group.instance.id} replace each other without a rebalance. In that case, the report states
-     * that the handover of partitions was not tested.
+     * <p>While both instances run, the new one may stay idle, but the old one must keep working. The check fails if the output stalls for 8
+     * seconds plus {@link #timeout} because the rebalance does not end, or because the old instance no longer reads its partitions. If the
+     * instances share a {@code group.instance.id}, the new one replaces the old one without a rebalance, and the report states that the
+     * handover of partitions was not tested.
      *
      * @return this
      */
@@ -317,10 +315,10 @@ public final class DeliveryCheck {
 
     /**
      * Adds an outage of a dependency, such as the application's database. The check stops the dependency and keeps submitting items. The
-     * application may retry the items that fail, so the check waits for the application to give up on an item. The time limit of this wait
-     * is 20 seconds or {@link #faultDuration}, whichever is longer. Whether or not the application is still retrying, the outage then
-     * continues for at least {@link #faultDuration}. If the application does not resume its work afterwards, the check restarts the
-     * application. The dependency is started again even if the check fails.
+     * outage has two parts. First, the check waits for the application to stop retrying and give up on an item, for at most 20 seconds or
+     * {@link #faultDuration}, whichever is longer. Then the dependency stays down for at least another {@link #faultDuration}, whether or
+     * not the application gave up. If the application does not resume its work after the outage, the check restarts the application. The
+     * dependency is started again even if the check fails.
      *
      * @param name the name of the dependency in the report
      * @param stopHook makes the dependency unavailable
@@ -448,10 +446,15 @@ public final class DeliveryCheck {
      * timeout also limits how long the first items may take to reach the output. If you set neither this timeout nor {@link #application},
      * that limit is 30 seconds.
      *
-     * <p>After some faults, the check restarts an application that has stopped delivering items. After failed sends, the check waits 8
-     * seconds before the restart. After {@link DeliveryFault#BELOW_MIN_ISR} or a redeployment, the check waits for the full timeout, so
-     * that the application can retry. After the outage of a dependency, the check waits 8 seconds if the run includes faults that crash the
-     * application, and otherwise for the full timeout. If a consumer has left its group, the check waits 8 seconds in all of these cases.
+     * <p>After the following faults, the check restarts an application that delivers no items for a certain time:
+     *
+     * <ul>
+     *   <li>Failed sends: 8 seconds.
+     *   <li>{@link DeliveryFault#BELOW_MIN_ISR}, or a redeployment with a second instance: 8 seconds plus the timeout, so that the
+     *       application can retry. If a consumer has left its group, the time is only 8 seconds.
+     *   <li>The outage of a dependency: 8 seconds if {@link #application} is set and the faults include
+     *       {@link DeliveryFault#RESTART_APPLICATION}. Otherwise, the same time as after {@code BELOW_MIN_ISR}.
+     * </ul>
      *
      * @param duration a positive duration
      * @return this
