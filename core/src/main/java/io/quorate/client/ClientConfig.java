@@ -19,9 +19,9 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a client, each with its reason. They combine a preset with the caller's own settings. A preset is a set of recommended
- * settings, tuned for one goal. An audit checks the settings for mistakes, such as values that can lose data. Get an instance from
- * {@link ProducerPreset}, {@link ConsumerPreset}, {@link AdminPreset} or {@link StreamsPreset}.
+ * The settings of a client, each with its reason. They combine the caller's own settings with a preset, which is a set of recommended
+ * settings for one goal. Get an instance from {@link ProducerPreset}, {@link ConsumerPreset}, {@link AdminPreset} or {@link StreamsPreset}.
+ * Call {@link #audit()} to check the settings for mistakes, such as values that can lose data.
  *
  * <p>Immutable. Secrets are never shown by {@link #explain()}, {@link #toString()} or the {@code toString} of {@link #asMap()}.
  *

@@ -7,18 +7,19 @@ import java.util.List;
  * The failures that a client tolerates and does not tolerate, according to a {@link ClientAudit} (a check of the client's settings).
  *
  * <p>For a producer with {@code acks=all}, the audit reports how long a partition may be unavailable before a send fails. This duration is
- * a lower bound, and is the smallest of the following limits.
+ * a lower bound, and is the smallest of these limits:
+ * <ul>
+ *   <li>{@code delivery.timeout.ms} minus a margin. The margin is {@code linger.ms} plus the larger of {@code retry.backoff.max.ms} and
+ *       {@code reconnect.backoff.max.ms}.
+ *   <li>For a transactional producer, {@code transaction.timeout.ms} and {@code max.block.ms}, each minus the same margin. For example,
+ *       Streams with {@code exactly_once_v2} has a default transaction timeout of 10 s, so the audit reports 8 s (rounded down).
+ *   <li>The time that the producer takes to use up its {@code retries}: the sum of the retry backoffs, each as short as Kafka's random
+ *       jitter allows. The sum omits the longest backoff, because the producer retries immediately when the partition has a new leader.
+ *       This limit is therefore zero if {@code retries} is 0 or 1.
+ * </ul>
  *
- * <p>One limit is {@code delivery.timeout.ms} minus a margin. The margin is {@code linger.ms} plus the larger of
- * {@code retry.backoff.max.ms} and {@code reconnect.backoff.max.ms}. A transactional producer is also limited by
- * {@code transaction.timeout.ms} and by {@code max.block.ms}, each minus the same margin.
- *
- * <p>Another limit is the time that the producer takes to use up its {@code retries}. This time is the sum of the retry backoffs. The audit
- * assumes that Kafka's random jitter makes each backoff as short as possible. The sum omits the longest backoff, because the producer
- * retries immediately when the partition has a new leader.
- *
- * <p>The duration is 8 s for Streams with {@code exactly_once_v2}, and zero if {@code retries} is 0 or 1. It applies to records that are
- * already in the producer's buffer. When {@code buffer.memory} is full, {@code send} blocks, and fails after {@code max.block.ms}.
+ * <p>The duration applies to records that are already in the producer's buffer. When {@code buffer.memory} is full, {@code send} blocks,
+ * and fails after {@code max.block.ms}.
  *
  * @param survives the failures that the client tolerates, one sentence each
  * @param suffers the failures that it does not tolerate, or tolerates only under conditions, one sentence each

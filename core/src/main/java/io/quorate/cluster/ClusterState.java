@@ -165,8 +165,8 @@ public final class ClusterState {
 
     /**
      * Returns the {@linkplain Claim claims} that tools currently hold. A tool uses a claim to announce that it is working on the cluster.
-     * If this state was read through {@code Quorate.under(claim)}, that claim and its parent claims are omitted. There are no claims unless
-     * the topic {@link Claim#TOPIC} exists.
+     * There are no claims unless the topic {@link Claim#TOPIC} exists. If this state was read through {@code Quorate.under(claim)}, the
+     * list omits that claim and {@linkplain io.quorate.claim.Claims#under the claims under which it was acquired}.
      *
      * @return the claims. They are unavailable if that topic exists but the cluster was observed with only an {@code Admin}, which cannot
      *     read records. They are also unavailable if the topics could not be read, because it is then unknown whether that topic exists

@@ -36,9 +36,9 @@ public record Gap(String subject, Kind kind, String cause) {
     private static final String NEEDS_CLIENT = "needs kafka-clients ";
 
     /**
-     * Creates a gap. If an exception is later thrown because of this gap, that exception wraps Kafka's error. If Kafka returned no error,
-     * the kind determines what the exception wraps: an {@code AuthorizationException} for {@code DENIED}, or a {@code TimeoutException} for
-     * {@code UNREACHABLE}.
+     * Creates a gap. If Quorate later throws an exception because of this gap, the cause of that exception has the type of the error that
+     * Kafka returned. If Kafka returned no error, the type is {@code AuthorizationException} for a {@code DENIED} gap, and
+     * {@code TimeoutException} for an {@code UNREACHABLE} gap.
      */
     public Gap {
         if (kind == Kind.DENIED || kind == Kind.UNREACHABLE) {

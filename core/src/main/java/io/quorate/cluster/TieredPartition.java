@@ -34,9 +34,9 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
      * records of equal size.
      *
      * @param bytes the bytes not yet uploaded, including the active segment
-     * @param overdueBytes how many bytes of the backlog are past local retention. They stay on disk only because they have not been
-     *     uploaded. Size-based retention is always considered. Time-based retention is considered only if
-     *     {@link TieredPartition#isBehind()} is true
+     * @param overdueBytes how many bytes of the backlog are past local retention, and stay on disk only because they have not been
+     *     uploaded. Bytes past the size limit always count. Bytes past the time limit count only if {@link TieredPartition#isBehind()} is
+     *     true
      * @param segmentBytes {@code segment.bytes} of the topic
      */
     public record Backlog(long bytes, long overdueBytes, long segmentBytes) {}

@@ -15,11 +15,12 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * Whether a topic listing is complete. Kafka silently omits the topics that the principal may not describe, so check the visibility before
  * you decide anything about a whole broker or cluster. Immutable.
  *
- * <p>To verify a listing, Quorate tries to describe the unlisted topics that appear in ACLs or in the brokers' log dirs. If topics are
- * hidden, or Quorate cannot verify that the listing is complete, Quorate's health check reports the status {@code UNKNOWN}. Quorate's
- * metrics then report the totals of unhealthy partitions as {@code NaN}. However, if the cluster does not support the necessary requests,
- * an unverified listing causes only an {@code INFO} finding. The same applies if you configure the health check to ignore log dirs. Without
- * the log dirs, the verification cannot find hidden topics.
+ * <p>To find hidden topics, Quorate tries to describe the unlisted topics that appear in ACLs or in the brokers' log dirs.
+ *
+ * <p>By default, if topics are hidden or the listing cannot be verified, Quorate's health check reports the cluster's health as
+ * {@code UNKNOWN}, and Quorate's metrics report the totals of unhealthy partitions as {@code NaN}. An unverified listing causes only an
+ * {@code INFO} finding if the cluster does not support the requests that the verification needs, or if you have configured the health check
+ * to ignore log dirs, on which the verification depends.
  */
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";

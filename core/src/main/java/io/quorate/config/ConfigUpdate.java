@@ -55,9 +55,8 @@ public final class ConfigUpdate {
 
     /**
      * Sets a config that brokers do not describe, such as a plug-in's config. The key's spelling is not checked, and the value is treated
-     * as sensitive. If Quorate does not recognize a config, it normally reports any change to that config as a risk. This method suppresses
-     * that report for the given key. If Quorate does recognize the config, it still reports the risks of the change, and you must accept
-     * them by passing them to {@link Configs#apply}.
+     * as sensitive. With {@link #set}, any change to a config that Quorate does not recognize is reported as a risk. With this method, it
+     * is not. Risks of a config that Quorate does recognize are still reported, and you must accept them in {@link Configs#apply}.
      *
      * @param key the key
      * @param value the value

@@ -45,20 +45,21 @@ import org.apache.kafka.common.config.ConfigResource;
  * {@link #planUndo} therefore sets the old level explicitly on the logger. To make the logger inherit its level again, use
  * {@link ConfigUpdate#remove}.
  *
- * <p>A cluster default can be changed while a broker is down. After the change, Quorate reads the new value back from the brokers. This
- * read skips brokers that are now offline, and brokers that failed to report their configs before the change. If a write times out, Quorate
- * reads the configs again. If the configs do not show whether the write was applied, the result says "Outcome unknown".
+ * <p>After a change, Quorate reads the new values back from the brokers. The read skips brokers that are now offline or that failed to
+ * report their configs before the change, so a cluster default can be changed while a broker is down. If a write times out, Quorate reads
+ * the configs to find out whether the write was applied. If they do not show this, the result says "Outcome unknown".
  *
- * <p>Quorate refuses a new default if one of Kafka's internal topics could lose data by inheriting that default. If the configs of an
- * internal topic cannot be read, Quorate assumes that the topic inherits the default. However, Quorate cannot recognize an internal topic
- * that the principal cannot describe at all. Such a topic is therefore not protected by this refusal: if you pass {@code Risk.DATA_LOSS} to
- * {@link #apply}, the new default is applied.
+ * <p>Quorate refuses a new default if one of Kafka's internal topics could lose data by inheriting it, even if you pass
+ * {@code Risk.DATA_LOSS} to {@link #apply}. If the configs of an internal topic cannot be read, Quorate assumes that the topic inherits the
+ * default. An internal topic that the principal may not describe is not protected, because Quorate cannot see it: for such a topic, passing
+ * {@code Risk.DATA_LOSS} is enough to apply the new default.
  *
  * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days.
  * The reset affects a broker whose properties file sets these times in hours or minutes (KAFKA-17584). To prevent this, the plan also sets
- * {@code log.retention.ms} and {@code log.roll.ms} to the durations now in effect, and says so in a note. If the plan sets these two
- * configs on the resource that you are changing, Quorate writes them in the same request as your change. If the plan sets them on any other
- * resource, Quorate writes them first, so they remain set even if your change fails. Undoing your change does not remove the two configs.
+ * {@code log.retention.ms} and {@code log.roll.ms} to the durations now in effect, and says so in a note. Quorate writes these two configs
+ * in the same request as your change. If you change a cluster default and the brokers have different durations, the longest becomes the
+ * cluster default, and each broker with a shorter duration gets a per-broker value. The per-broker values are written first, so they remain
+ * set even if your change fails. Undoing your change does not remove the two configs.
  *
  * <p>If an update sets a keystore or truststore location, Quorate writes the location even if it is unchanged, so that the broker reloads
  * the file. The plan reports no risk for such a reload. Quorate first asks the broker to validate the file. The validation request uses an

@@ -38,8 +38,8 @@ public final class ComposeFile {
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
      * @return the files
-     * @throws IllegalArgumentException if the topology uses ZooKeeper, or if it includes a node that already runs and was not started from
-     *     a generated Compose file. This method recognizes such a node by its settings or its address
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, or if the settings or address of a running node show that the node
+     *     was not started from a generated Compose file. The new file could give such a node an empty volume
      */
     public static List<RenderedFile> of(ClusterTopology topology) {
         return of(topology, Images.OFFICIAL);

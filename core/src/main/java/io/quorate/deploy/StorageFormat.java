@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
  * second quorum.
  *
  * @param arguments the tool's arguments, excluding the SCRAM credentials
- * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Its password must also be passed to the tool. The
- *     user cannot be created later, because the brokers cannot authenticate until the user exists
+ * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Pass the user and its password to the tool with
+ *     {@code --add-scram}, as {@link #shell} does. The user cannot be created later, because the brokers cannot authenticate without it
  */
 public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUser) {
     /**
@@ -55,8 +55,9 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
      * @param nodeId the node
      * @param config the path of its {@code server.properties}
      * @return the arguments and the SCRAM user
-     * @throws IllegalArgumentException if the topology uses ZooKeeper, where nothing is formatted, or if controllers were added to a
-     *     topology that was read from a running cluster
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, where nothing is formatted. Also thrown if you added controllers
+     *     directly to the result of {@code Quorate.topology()}, because they could bootstrap a second quorum. To add controllers, declare
+     *     the new topology and call {@link ClusterTopology#changeFrom}
      */
     public static StorageFormat of(ClusterTopology topology, int nodeId, String config) {
         if (topology.quorum() == QuorumKind.ZOOKEEPER) {

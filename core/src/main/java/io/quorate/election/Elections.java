@@ -112,13 +112,16 @@ public final class Elections {
     /**
      * Plans an unclean election for each given partition that is offline and has no in-sync replica online. Changes nothing.
      *
-     * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. The
-     * plan first compares the state of idempotent producers on each replica, which needs Kafka 2.8 or later and {@code READ} on the topic.
-     * That state expires after a day by default. If that state gives no evidence, the plan compares log sizes, which needs
-     * {@code DESCRIBE_CONFIGS}. The plan uses log sizes only if the topic's configs disable compaction, tiered storage and retention-based
-     * deletion, and if the topic is not a Kafka Streams repartition topic. The plan cannot detect whether earlier configs or
-     * {@code deleteRecords} have shortened a log. If the principal lacks both {@code READ} and {@code DESCRIBE_CONFIGS}, the plan states
-     * that it has no evidence of which replica has newer records.
+     * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. If
+     * there is no evidence, for example because the principal lacks both ACLs below, the plan says so. The evidence is, in order of
+     * precedence:
+     * <ol>
+     *   <li>The last write of each idempotent producer, as recorded in each replica's producer state. Reading this state needs Kafka 2.8 or
+     *       later and {@code READ} on the topic. The state expires after a day by default.
+     *   <li>The log sizes, which need {@code DESCRIBE_CONFIGS}. They count only if the topic's configs disable compaction, tiered storage
+     *       and retention-based deletion, and the topic is not a Kafka Streams repartition topic. Sizes can still mislead, because the plan
+     *       cannot detect whether earlier configs or {@code deleteRecords} have shortened a log.
+     * </ol>
      *
      * @param partitions the partitions. A partition that has a leader is skipped. An empty set results in an empty plan
      * @return the plan
@@ -152,22 +155,21 @@ public final class Elections {
      * logs when they return.
      *
      * <p>Nothing is done if the plan has {@linkplain ElectionPlan#problems() problems}, if the plan is for another cluster, or if you have
-     * not accepted data loss for every affected topic. No leader is elected for a partition that has changed since planning. An ongoing
-     * reassignment continues after the election.
+     * not accepted data loss for every affected topic. A partition is {@linkplain ElectionPlan#leftOut() left out} and reported as a
+     * failure if, at planning time, it had no online replica, or had an online replica that could lead without an unclean election.
      *
-     * <p>A plan skips a partition that has no online replica. It also skips a partition if an online replica can become the leader without
-     * an unclean election. If the chosen replica is already the leader, the planned election counts as successful. The plan may advise you
-     * to {@linkplain ElectionPlan.Choice#startFirst() start certain brokers first}. If one of those brokers has become the leader since
-     * planning, the election also counts as successful.
+     * <p>No leader is elected for a partition that has changed since planning. Such a partition is reported as a failure, unless it is now
+     * led by the chosen replica or by one of the brokers that the plan advised you to {@linkplain ElectionPlan.Choice#startFirst() start
+     * first}. An ongoing reassignment continues after the election.
      *
      * <p>Kafka elects the first online replica, so this method moves the chosen replica to the front of the replica list if needed. If the
      * reordered list contains an unregistered broker, Kafka rejects the list. This method then removes the unregistered broker from the
      * list. You should add a replacement replica afterwards.
      *
-     * <p>This method restores the order of the replicas after the election, even after a failure or an interrupt. If the order cannot be
-     * restored, the result reports a failure, which states the original order. If the election request times out twice and no leader
-     * appears, the original order is not restored, because the controller may still receive the request. If the thread is interrupted and
-     * the order cannot be restored, this method attaches that failure to the thrown exception as a suppressed exception.
+     * <p>This method restores the order of the replicas after the election, even after a failure or an interrupt. If it cannot, the result
+     * reports a failure that states the original order. After an interrupt, that failure is attached to the thrown exception as a
+     * suppressed exception. If the election request times out twice and no leader appears, the chosen replica is deliberately left first:
+     * the controller may still receive the request, and would elect a different replica if the original order were restored.
      *
      * <p>A new leader might not report its end offset while the ISR is smaller than {@code min.insync.replicas}. In that case,
      * {@link ElectionResult#commitsBeyondEnd()} is incomplete. Listing committed offsets needs {@code DESCRIBE} on the groups.

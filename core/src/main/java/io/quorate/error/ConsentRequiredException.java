@@ -2,8 +2,8 @@
 package io.quorate.error;
 
 /**
- * Indicates that a change has a risk, such as data loss, that the caller has not explicitly accepted. If Quorate throws an exception for
- * the refused change, {@code getCause()} returns this exception. If the operation has several failures, the cause may describe another one.
+ * Indicates that a change was refused because it has a risk, such as data loss, that the caller has not explicitly accepted. This exception
+ * is attached as the cause of the operation's failure. If the operation has several failures, only the first one becomes the cause.
  */
 public final class ConsentRequiredException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

@@ -87,14 +87,14 @@ public final class GroupChanges {
      * Plans a reset. Changes nothing.
      *
      * <p>If the target is a time and a partition has no record at or after that time, the partition is reset to its log end offset.
-     * However, if the time is {@linkplain ResetRequest.Builder#outOfRange out of range}, for example in the future, the plan is refused by
-     * default. With {@link ResetTarget.Current} or {@link ResetTarget.Offsets}, the plan may keep a committed offset that is already
-     * outside the log. The plan then includes a note about that offset.
      *
-     * <p>If a partition has no committed offset, the plan counts the skipped offsets from the log start offset.
+     * <p>By default, the plan is refused if the target is {@linkplain ResetRequest.Builder#outOfRange out of range}, such as a time in the
+     * future or an offset outside the log. However, {@link ResetTarget.Current} and {@link ResetTarget.Offsets} may name an offset outside
+     * the log if the group has already committed that offset. The plan then keeps the offset, and says so in a note.
      *
-     * <p>For a share group, Kafka reports how many records after the start offset are acknowledged, but does not report their offsets. The
-     * plan assumes that the acknowledged records directly follow the start offset.
+     * <p>The plan counts how many offsets the group will skip or read again. For a partition without a committed offset, it counts from the
+     * log start offset. For a share group, it counts as if all records acknowledged beyond the group's start offset directly followed that
+     * offset, because Kafka reports only how many there are.
      *
      * <p>If the principal has {@code DESCRIBE} on the cluster, this method checks whether a DENY ACL hides any topics from the principal.
      * The group's offsets in hidden topics are not reset, and the plan includes a note about those topics. If the cluster has such an ACL
@@ -392,10 +392,11 @@ public final class GroupChanges {
         }
 
         /**
-         * Sets the record reader that is used when a group is reset to a timestamp. The broker's timestamp lookup can skip records that
-         * have no timestamp. To avoid skipping them, the reset reads the record that precedes each target offset, and checks that record's
-         * timestamp. {@code Quorate.connect} sets a reader for you. If there is no reader, or the principal lacks READ on the topic, the
-         * plan notes which partitions were not checked.
+         * Sets the record reader that is used when a group is reset to a timestamp. The broker's timestamp lookup treats records without a
+         * timestamp as old, so the group could skip them. The plan therefore reads the record before each offset that the lookup returns.
+         * If that record has no timestamp, the plan moves the target back so that the group reads it. If there is no reader, or the
+         * principal lacks READ on the topic, the plan notes which partitions were not checked. {@code Quorate.connect} sets a reader for
+         * you.
          *
          * @param records a record reader for the same cluster
          * @return this builder

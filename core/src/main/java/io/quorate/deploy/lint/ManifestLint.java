@@ -28,12 +28,12 @@ import java.util.OptionalInt;
  *
  * <p>The services in a Compose file are grouped into clusters by the controllers or the ZooKeeper ensemble that they are configured to use,
  * so one file can contain several clusters. If one of these clusters has too few brokers for its configured replication factors or min ISR,
- * all Kafka services in the file were probably meant to form one cluster. The linter then checks them all as one cluster, and reports their
- * mismatch as an error. However, if each cluster has its own cluster id, the linter still checks the clusters separately.
+ * the linter assumes that the split is a mistake, unless each cluster has its own cluster id. It then checks all Kafka services in the file
+ * as one cluster, and reports the resulting conflicts, such as different voter lists, as errors.
  *
- * <p>The linter reports a problem with ports or node placement only if the files prove the mistake. {@link LintRule#K05} reports a voter
- * whose port is missing from its Kubernetes Service. This check applies only if the Service is defined in the files and is not headless. If
- * a properties file puts several voters on one machine, {@link LintRule#K08} reports only a warning, because that layout is usual for
+ * <p>The linter reports a problem with ports or node placement only if the files prove the mistake. For example, {@link LintRule#K05}
+ * reports a voter whose port is missing from its Kubernetes Service only if the Service is defined in the files and is not headless. If a
+ * properties file puts several voters on one machine, {@link LintRule#K08} reports only a warning, because that layout is usual for
  * development.
  *
  * <p>{@link LintRule#K09} reports a listener that is advertised as {@code localhost} on a port that Compose does not publish. This check
