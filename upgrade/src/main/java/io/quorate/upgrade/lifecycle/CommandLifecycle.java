@@ -29,14 +29,15 @@ import java.util.stream.Stream;
  * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}.
  * Each substituted value must be a single word that is safe to pass to a shell; otherwise the operation fails.
  *
- * <p>A command must exit with 0 on success. The placeholder {@code {token}} is the caller's {@linkplain Fence fencing token}, a number that
- * increases each time a process takes over a run. A run is one execution of an upgrade or a rolling restart. If a command rejects the
- * caller because the host has already seen a higher token, the command must exit with 75. Its last output line must then be
- * {@code runId/token}, with the values of the run that used the higher token. Any other exit code is a failure.
+ * <p>A command must exit with 0 on success, and with 75 if the host has already seen a higher {@linkplain Fence fencing token} than the
+ * caller's {@code {token}}. Any other exit code is a failure. The token is a number that increases each time a process takes over a run,
+ * which is one execution of an upgrade or a rolling restart. A command that exits with 75 must print the run id and the higher token that
+ * the host has seen as its last output line, in the form {@code runId/token}.
  *
  * <p>A host may become unreachable between the stop and the start of its node. Quorate assumes that this has happened if a command exits
  * with 255, as {@code ssh} does, or if a command fails while the node's status is unknown. Quorate then waits until the status is known,
- * and repeats the command if necessary. The wait is limited by {@link io.quorate.upgrade.Upgrades#nodeTimeout}.
+ * and repeats the command if necessary. If the status is still unknown after {@link io.quorate.upgrade.Upgrades#nodeTimeout}, the run ends
+ * as {@code BLOCKED}.
  *
  * <p>The following list describes what each command must do:
  * <ul>
@@ -50,9 +51,9 @@ import java.util.stream.Stream;
  *     {@code server.properties} atomically.
  * <li>start: start the node; never restart a running one.
  * <li>metrics: read two lines from standard input. The first is an MBean name or pattern, and the second is an attribute name. Print
- *     {@code name:attribute=value} for each matching MBean. The command must not disturb the node. Earlier versions of {@code quorate-node}
- *     could terminate a broker that was started through a shell. Quorate therefore reads metrics with that script only if the status output
- *     includes {@code script=}, which the earlier versions do not print.
+ *     {@code name:attribute=value} for each matching MBean. The command must not disturb the node. Quorate does not read metrics with an
+ *     old version of {@code quorate-node}, because doing so could terminate a broker that was started through a shell. Quorate treats the
+ *     script as old if the status output has no {@code script=} line.
  * <li>keep: save a copy of {@code server.properties} as {@code {name}} unless a copy with that name already exists.
  * <li>restore: restore the copy {@code {name}}, or exit with code 3 if it does not exist.
  * <li>format: format the storage for {@code {clusterId}} unless it is already formatted.

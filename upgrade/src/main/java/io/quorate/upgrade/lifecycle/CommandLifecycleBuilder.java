@@ -137,7 +137,8 @@ public final class CommandLifecycleBuilder {
 
     /**
      * Sets the command that prints the end offset of the newest metadata snapshot. The command must print nothing if there is no snapshot.
-     * If not set, Quorate cannot read this offset.
+     * A rollback that has lowered a feature level uses the offset to wait for a new snapshot on every node. Without this command, such a
+     * rollback needs {@link io.quorate.upgrade.execute.RollingUpgradeCoordinator.Builder#fixedSnapshotWait a fixed wait} instead.
      *
      * @param arguments program and arguments
      * @return this builder

@@ -38,8 +38,8 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
      *     a path. To read or write the state znodes of partitions, Quorate appends nothing and writes the commands to the program's
      *     standard input. {@code docker exec} and {@code kubectl exec} therefore need {@code -i}
      * @return the instance; each command times out after one minute
-     * @throws IllegalArgumentException if no program is given, or if an argument or a port is empty. An empty value would make the shell
-     *     connect to localhost:2181
+     * @throws IllegalArgumentException if no program is given, or if an argument is blank or ends with a colon, such as {@code zk1:}.
+     *     Without a host or port, the shell would connect to localhost:2181
      */
     public static CommandZooKeeper of(String... shell) {
         if (shell.length == 0) {

@@ -4,7 +4,7 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a node cannot be stopped, changed or started as requested. {@link BrokerLifecycle#status} returns the node's state. */
+/** Thrown when a node cannot be stopped, changed or started as requested. For its resulting state, call {@link BrokerLifecycle#status}. */
 public class LifecycleException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

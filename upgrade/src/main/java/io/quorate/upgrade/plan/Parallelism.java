@@ -14,7 +14,7 @@ public record Parallelism(int maxNodes, Spread spread) {
     /** Which nodes may share a wave. */
     public enum Spread {
         /**
-         * Only nodes of one rack restart together, so another failure in that rack has no further impact. A node without a rack restarts
+         * Only nodes of the same rack restart together, so the restart affects one failure domain at a time. A node without a rack restarts
          * alone.
          */
         WITHIN_ONE_RACK,

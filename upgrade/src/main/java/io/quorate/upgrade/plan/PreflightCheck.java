@@ -66,8 +66,8 @@ public enum PreflightCheck {
      */
     DATA_LOSS,
     /**
-     * This check appears only in plans that an earlier Quorate release saved. If the new settings would make brokers reject clients, the
-     * current Quorate release reports a warning under {@link #CONFIGS}. An override of this check is still accepted.
+     * The new settings do not make brokers reject clients. Only plans that an earlier Quorate release saved contain this check; new plans
+     * report the problem as a warning under {@link #CONFIGS}. A request may still override this check.
      */
     CLIENT_BREAK;
 

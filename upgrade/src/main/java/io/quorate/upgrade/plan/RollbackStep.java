@@ -21,8 +21,8 @@ public sealed interface RollbackStep {
     }
 
     /**
-     * Waits until every node has a metadata snapshot that includes the last feature downgrade. A node of the old release crashes if it
-     * replays the metadata record that raised the feature level.
+     * Waits until every node has a metadata snapshot that includes the last feature downgrade. Without such a snapshot, a node that starts
+     * with the old release would replay the metadata record that raised the feature level, and would crash.
      *
      * <p>A snapshot is made every {@code metadata.log.max.snapshot.interval.ms}, 1 h by default.
      */

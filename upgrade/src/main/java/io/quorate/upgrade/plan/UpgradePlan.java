@@ -304,10 +304,10 @@ public final class UpgradePlan implements Plan {
     /**
      * Returns the changes that the run makes to dynamic broker configs, in addition to changing the properties files.
      *
-     * <p>A <i>pin</i> is a dynamic {@code log.retention.ms} or {@code log.roll.ms} config whose value equals the duration that is
-     * configured in a broker's properties file. Dynamic configs override the file, so when the run changes the duration in the file, it
-     * changes the pin too. A cluster-wide pin can hold only one duration. If the plan gives different durations to the brokers that share
-     * such a pin, the run sets a per-broker pin on each changed broker.
+     * <p>A dynamic {@code log.retention.ms} or {@code log.roll.ms} config overrides the duration in a broker's properties file, so changing
+     * only the file would have no effect. If the dynamic value equals the duration in the file, it is called a <i>pin</i>, and the run
+     * changes it together with the file. A cluster-wide pin is changed only if all brokers that use it end up with the same duration in
+     * their files. Otherwise, the run sets a per-broker dynamic config on each broker whose duration changes.
      *
      * <p>The map is empty for a plan that was saved by an earlier Quorate release.
      *

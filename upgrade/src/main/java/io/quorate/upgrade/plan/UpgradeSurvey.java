@@ -444,9 +444,9 @@ public final class UpgradeSurvey {
         }
 
         /**
-         * Sets how old the records of each topic are. If not set, the planner cannot tell whether a requested broker setting would delete
-         * or reject records, so it reports a warning instead of refusing the plan. The settings that caused the warning are then checked
-         * when the plan is executed, before the first node is stopped.
+         * Sets how old the records of each topic are. The planner uses the ages to refuse a broker setting that would delete existing
+         * records. If the ages are not set, the plan only warns about such a setting. The ages are then read when the plan is executed, and
+         * the check is repeated before the first node is stopped.
          *
          * @param section for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out
          * @return this builder

@@ -48,9 +48,11 @@ import org.jspecify.annotations.Nullable;
  * Secret. It also refuses to change a cluster that a Kubernetes operator manages.
  *
  * <p>All pods of a StatefulSet share the template, so a pod that Kubernetes evicts during an upgrade also comes back with the new release.
- * Pods are never deleted by force. In a controlled stop, the time allowed for shutdown is the pod's termination grace period or
- * {@link StopRequest#timeout()}, whichever is longer. After that time, the kubelet kills the process. The annotation {@value #OWNER} on a
- * StatefulSet names the upgrade or restart that may change that StatefulSet.
+ * This class stores the caller's {@linkplain Fence fencing token} in the StatefulSet's annotation {@value #OWNER}. It rejects callers with
+ * a lower token, so a process that no longer runs the upgrade or restart cannot change the StatefulSet.
+ *
+ * <p>Pods are never deleted by force. In a controlled stop, the time allowed for shutdown is the pod's termination grace period or
+ * {@link StopRequest#timeout()}, whichever is longer. After that time, the kubelet kills the process.
  *
  * <p>The caller owns the Kubernetes client and closes it. The client's account must be allowed to get and update StatefulSets and
  * ConfigMaps, to get and delete pods, and to read their logs. Thread-safe.

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Describes how the settings of each node change in each phase of a migration from ZooKeeper to KRaft. A rollback normally restores the
- * saved properties files. {@link #backToMigration} and {@link #backToZooKeeper} are for a migration that was started without Quorate. Such
- * a migration has no saved files.
+ * Describes how the settings of each node change in each phase of a migration from ZooKeeper to KRaft. Quorate saves a broker's properties
+ * file before changing it, and a rollback restores that copy. If there is no copy, for example because the migration was started without
+ * Quorate, the rollback applies {@link #backToMigration} and {@link #backToZooKeeper} instead.
  */
 public final class MigrationSettings {
     /** The config key that enables migration on a node. */

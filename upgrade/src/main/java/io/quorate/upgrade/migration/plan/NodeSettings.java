@@ -8,9 +8,9 @@ import java.util.Set;
 /**
  * The static settings that a broker reports. For a secret, the broker reports only that a value is set.
  *
- * @param values effective values by key, without secrets. A ZooKeeper-to-KRaft migration copies some broker settings, such as
- *     {@code num.partitions}, to the new controllers. If such a setting has a cluster-wide dynamic value, this map contains the static or
- *     default value instead of the dynamic one
+ * @param values effective values by key, without secrets. Cluster-wide dynamic values are ignored for the settings that a migration to
+ *     KRaft copies into the new controllers' properties files, such as {@code num.partitions}. The map has the static or default value
+ *     instead, because a copied dynamic value would stay in effect after the dynamic config is deleted
  * @param inFile the keys in the broker's properties file, including those of secrets
  */
 public record NodeSettings(Map<String, String> values, Set<String> inFile) {
