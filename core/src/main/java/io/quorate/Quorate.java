@@ -282,8 +282,9 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return the API for reconciling a full cluster policy: topics, ACLs, quotas and users} Before you remove ACLs, call
-     * {@link PolicyReconciler#as} with your client's own principal. {@code plan} shows the changes, and {@code apply} makes them.
+     * {@return the API for reconciling a full cluster policy: topics, ACLs, quotas and users} {@code plan} shows the changes, and
+     * {@code apply} makes them. Before you remove ACLs, pass your client's own principal to {@link PolicyReconciler#as}, so that Quorate
+     * knows which principal it must not lock out of the cluster.
      */
     public PolicyReconciler policy() {
         return PolicyReconciler.of(topics(), AccessReconciler.using(admin, callTimeout, time));

@@ -25,24 +25,24 @@ import org.apache.kafka.common.acl.AclBinding;
  * A plan to make a cluster's ACLs and quotas match those that a policy declares. A violation is a difference from the policy that requires
  * action. If the plan does not fix a violation, the plan gives the reason.
  *
- * <p>The list that {@link #steps()} returns also records the ACLs and {@linkplain AccessConsent consents} that the plan relies on. A
- * consent is your acceptance of a risk. If you build a plan from a filtered or copied list, the recorded ACLs and consents are lost.
- * {@link #waiting} then checks the steps only against each other, and assumes that you have given every consent.
+ * <p>The list that {@link #steps()} returns also records the ACLs that the cluster should end up with, and the risks that you accepted
+ * (your {@linkplain AccessConsent consents}). A plan that you construct from a filtered or copied list lacks this information. For such a
+ * plan, {@link #waiting} assumes that the steps describe the whole intended change, and that you have given every consent.
  *
  * <p>While the plan is being applied, a principal must not gain any permission that the policy does not declare. This rule takes wildcard
  * principals and hosts, prefixes and implied operations into account. The rule is checked during planning, and again before each write:
  *
  * <ul>
- *   <li>If the policy declares DENY ACLs that restrict a new ALLOW, those DENY ACLs must exist before the ALLOW is created. If a creation
- *       fails, nothing is removed.
- *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, the new ACLs must exist before the old ALLOW is removed.
+ *   <li>If the policy declares DENY ACLs that restrict a new ALLOW, those DENY ACLs must exist before the ALLOW is created.
+ *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, the new ACLs must exist before the old ALLOW is removed. If any ACL of
+ *       the plan cannot be created, no ACL is removed.
  *   <li>If the policy declares DENY ACLs that replace an old DENY, the new ACLs must exist before the old DENY is removed. Any undeclared
  *       ALLOW that the old DENY restricts must be removed first. If such an ALLOW is on a resource that the policy does not
  *       {@linkplain io.quorate.topic.Ownership manage exclusively}, the old DENY stays, and is reported as undeclared. If you want to keep
  *       that DENY, declare it in the policy. If you want that DENY to be removed, declare an ALLOW for the denied access.
  *   <li>If {@code allow.everyone.if.no.acl.found} is set or cannot be read, a resource without ACLs may be open to everyone. The last
- *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If no ACLs are
- *       declared, the removal needs a consent for the resource.
+ *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If the policy declares
+ *       none, the removal needs consent to {@link Risk#UNKNOWN_OWNER} with the resource as the subject.
  * </ul>
  *
  * @param clusterId the id of the cluster that the plan is for

@@ -81,8 +81,9 @@ public final class AccessPolicy {
     }
 
     /**
-     * Compares the policy with an observed state. Makes no calls to the cluster. An ACL whose host is a CIDR range is reported as
-     * unsupported; see {@link #validate(AccessState, Observed)}.
+     * Compares the policy with an observed state. Makes no calls to the cluster. This overload does not know whether the cluster supports
+     * CIDR ranges as hosts, so it reports ACLs with such a host as unsupported. To allow them, use
+     * {@link #validate(AccessState, Observed)}.
      *
      * @param state the observed ACLs, quotas and users
      * @return all differences, including anything that could not be read

@@ -17,10 +17,12 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
     }
 
     /**
-     * Returns a caller that is subject to ACLs. The caller is treated as {@link #unknown()} if its name lacks a principal type such as
-     * {@code User:}, or if the name looks like a misspelling of a principal in the cluster's ACLs.
+     * Returns a caller that is subject to ACLs. Quorate protects the permissions that this principal has on the cluster resource. If the
+     * ACLs do not allow the principal to alter the cluster, Quorate assumes that it is a super user, unless its name looks wrong.
      *
-     * <p>If the name has neither problem and no ACL allows the principal to alter the cluster, the caller is assumed to be a super user.
+     * <p>A caller whose name looks wrong is treated as {@link #unknown()}. A name looks wrong if it lacks a principal type such as
+     * {@code User:}. It also looks wrong if the principal may not alter the cluster and the name resembles another one in the ACLs of the
+     * cluster resource.
      *
      * @param principal the principal, for example {@code User:deployer}
      * @return the caller

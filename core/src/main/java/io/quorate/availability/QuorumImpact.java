@@ -21,9 +21,9 @@ import java.util.Set;
  */
 public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int majority) {
     /**
-     * How far behind the leader a node may be and still count as caught up. The tolerance of 5 s allows for
-     * {@code controller.quorum.fetch.timeout.ms}, which is 2 s by default. It also allows for the age of the state read through
-     * {@code Admin}, which can be one poll interval. A lower tolerance would cause false alarms.
+     * How far behind the leader a node may be and still count as caught up. The tolerance is 5 s. It has to exceed
+     * {@code controller.quorum.fetch.timeout.ms} (2 s by default), because the reported timestamps are already slightly old when they are
+     * read through {@code Admin}. A lower tolerance would cause false alarms.
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 

@@ -19,12 +19,12 @@ import java.util.TreeSet;
  * Decides whether nodes can be stopped now. Every step of a rolling upgrade uses this check, and operators and restart tools can call it
  * directly.
  *
- * <p>For a stop to be safe, every partition must keep a leader and at least {@code min.insync.replicas} in-sync replicas. A majority of the
- * voters must stay caught up. If a voter is to be stopped and the quorum has five or more voters, a majority plus one must stay caught up
- * (for example, four of five). All other nodes must be running. No other tool may hold a {@link io.quorate.cluster.Claim} (an expiring
- * lock) on the cluster or on any node. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is
- * safe to stop, so is every subset. If the broker configs show that the cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is
- * not checked.
+ * <p>For a stop to be safe, every partition with a replica on the nodes to be stopped must keep a leader and at least
+ * {@code min.insync.replicas} in-sync replicas. A majority of the voters must stay caught up. If a voter is to be stopped and the quorum
+ * has five or more voters, a majority plus one must stay caught up (for example, four of five). All other nodes must be running. No other
+ * tool may hold a {@link io.quorate.cluster.Claim} (an expiring lock) on the cluster or on any node. The stop is unsafe if any of these
+ * conditions could not be checked. If a set of running nodes is safe to stop, so is every subset. If the broker configs show that the
+ * cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is not checked.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
@@ -36,10 +36,10 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li><b>Another broker is fenced</b>, or is more than 5 s behind in fetching the metadata log: the stop is unsafe, even if that broker
- *       shares no partition with the nodes to be stopped. A rolling restart usually applies the same change to each node, and the first
- *       node that does not come back is the only sign that the change is bad. With {@code min.insync.replicas=1}, a check of the ISRs alone
- *       would let the restart take down further nodes. Pass a broker that is down on purpose as {@code alreadyDown}, and unregister one
- *       that is permanently lost.
+ *       shares no partition with the nodes to be stopped. A rolling restart usually applies the same change to each node, so it must halt
+ *       at the first node that does not come back: the change may be bad. With {@code min.insync.replicas=1}, a check of the ISRs alone
+ *       would let the restart take down further nodes. If a broker is down on purpose, pass it as {@code alreadyDown} to
+ *       {@link #check(ClusterState, Set, Set, AvailabilityPolicy)}. If it is permanently lost, unregister it.
  *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Five voters are meant to tolerate
  *       two failures, and the restart would leave no margin. The lagging voter either catches up within seconds or needs attention.
  *       {@link AvailabilityPolicy.QuorumRule#MAJORITY} accepts a bare majority in any quorum.
@@ -47,7 +47,8 @@ import java.util.TreeSet;
  *       configs could not be read, the stop is unsafe only if the topic has a replica on the nodes to be stopped. If the topic was listed
  *       but could not be described, the stop is always unsafe. The check cannot tell whether that topic was just deleted or just created,
  *       and a new topic may have its only replica on those nodes. Observe the cluster again.
- *   <li><b>The node is already down</b>: the stop is safe if the other nodes are healthy, because the node is in no ISR.
+ *   <li><b>The node to be stopped is already down</b>: it is in no ISR, so stopping it changes nothing. The stop is safe if the remaining
+ *       nodes meet the conditions above.
  * </ul>
  */
 public final class RestartSafety {

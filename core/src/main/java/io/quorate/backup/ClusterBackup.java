@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  *
  * <p>A backup consists of sections, such as the topics or the ACLs. Each section records whether it is complete, partial, unavailable or
  * denied. An incomplete section also records the reason. An unreadable section is never saved as empty. {@link #NOT_CONTAINED} lists what
- * is omitted on purpose, including records and the metadata log. Recovering a lost quorum requires the disks of its controllers.
+ * is omitted on purpose, including records and the metadata log. A backup therefore cannot recover a lost metadata quorum; that requires
+ * the disks of the controllers.
  *
  * <p>A partition that is being reassigned is saved with the target replicas of the reassignment. If reassignments could not be listed, a
  * topic with out-of-sync replicas makes the backup incomplete. Such a topic may be in a reassignment, so its replica lists may contain both
@@ -53,8 +54,9 @@ public record ClusterBackup(
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
     /**
-     * The kinds of data that a backup omits. Each backup file repeats this list. This constant names share groups and Streams groups, but
-     * Quorate can back up both types. If a backup contains a group of either type, the list in that backup's file names neither type.
+     * The kinds of data that a backup omits. Each backup file repeats this list. The last entry names share groups and Streams groups,
+     * although Quorate can back up both types. If a backup contains a group of either type, both types are removed from that entry in the
+     * file.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A {@linkplain Claims claim}, or expiring lock, that this process holds. A daemon thread renews the claim until you close it. A lost claim
  * is never regained: close it, and take a new one.
  *
- * <p>Checking the claim and then writing to the cluster is not atomic. If the process pauses between the check and the write, it can lose
- * the claim. When the process resumes, it still sends that one write request. Thread-safe.
+ * <p>Checking the claim and then writing to the cluster is not atomic. If the process pauses between the check and the write, the claim can
+ * be lost during the pause. The process then sends that one write request without holding the claim. Thread-safe.
  */
 public final class HeldClaim implements AutoCloseable {
     private static final HeldClaim NONE = new HeldClaim(null, "", List.of(), false);

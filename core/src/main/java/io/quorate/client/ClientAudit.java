@@ -254,7 +254,7 @@ public final class ClientAudit {
 
         /**
          * Sets the config of the client's group. With {@code group.protocol=streams} the group config determines the number of standby
-         * replicas. If not set, the audit assumes Kafka's default, which is no standby replicas.
+         * replicas. If you do not call this method, the audit assumes Kafka's default, which is no standby replicas.
          *
          * @param values the configs that {@code Admin.describeConfigs} reports for the group
          * @return this builder

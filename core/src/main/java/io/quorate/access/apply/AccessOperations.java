@@ -140,9 +140,9 @@ public final class AccessOperations {
 
     /**
      * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for the ACL's
-     * principal, because someone may have added the ACL deliberately. The given ACLs are divided into sets with the same principal and
-     * resource. If no ACL of a set exists in the cluster, applying the plan reports a failure, so that a misspelled name is not mistaken
-     * for revoked access.
+     * principal, because someone may have added the ACL deliberately. For each combination of principal and resource that you pass, at
+     * least one of the given ACLs must exist in the cluster. Otherwise, applying the plan reports a failure, so that a misspelled name is
+     * not mistaken for revoked access.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept

@@ -59,14 +59,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The caller owns the {@code Admin} and closes it.
  *
- * <p>A declared ACL is created even if an undeclared wildcard ACL covers it. One operation can imply another: for example, {@code READ}
- * implies {@code DESCRIBE}. If an existing ACL implies the operation of a declared ACL, the declared ACL counts as present. The two ACLs
- * must have the same principal, host and resource. However, an undeclared ACL for {@code ALL} operations counts as a wildcard ACL, so the
- * declared ACL is still created. An existing ACL is not reported as undeclared if a declared ACL implies it.
+ * <p>One operation can imply another: for example, {@code READ} implies {@code DESCRIBE}. A declared ALLOW ACL counts as present if an
+ * existing ACL for the same principal, host and resource implies its operation. An undeclared ACL for {@code ALL} operations, or one that
+ * covers the declared ACL through a wildcard, does not count, because whoever created it could remove it. The declared ACL is then still
+ * created. An existing ALLOW ACL is not reported as undeclared if a declared ACL implies it.
  *
- * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. If someone deletes all ACLs of a
- * resource after planning, a planned ACL becomes the first ACL on that resource. If the resource may be open, the step is then refused as
- * stale, unless you consented to {@code AVAILABILITY} for the ACL's principal.
+ * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. Creating the first ACL on a resource
+ * that may be open therefore needs consent to {@code AVAILABILITY} for the ACL's principal. This also applies if someone deletes the
+ * resource's ACLs after planning: without that consent, the step is then refused as stale.
  *
  * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's
  * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips each ACL with a CIDR host. It also skips the steps that rely on
@@ -98,8 +98,8 @@ public final class AccessReconciler {
     }
 
     /**
-     * Returns a reconciler with a call timeout of 10 s. The reconciler does not know which principal the client logs in as, so it refuses a
-     * change that would lock even one principal out of the cluster. Use {@link #as} to specify the principal.
+     * Returns a reconciler with a call timeout of 10 s. The reconciler does not know which principal the client logs in as, so it refuses
+     * any change that would revoke any principal's permission to describe or alter the cluster. Use {@link #as} to specify the principal.
      *
      * @param admin a client of the cluster; the caller closes it
      * @return the reconciler

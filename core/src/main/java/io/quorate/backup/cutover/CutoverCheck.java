@@ -19,9 +19,10 @@ import java.util.regex.Pattern;
  * both clusters with {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that it needs
  * could not be read.
  *
- * <p>The check compares group positions by record timestamp. {@link Builder#repeatBudget} sets how far back in time a group may resume on
- * the mirror. Timestamps in a partition must not go backwards by more than that duration. Record counts are also compared where possible.
- * Immutable and thread-safe.
+ * <p>Offsets differ between the clusters, so the check compares a group's two positions by the timestamp of the record that the group reads
+ * next. On the mirror, that record must not be newer than on the source, and may be older by at most {@link Builder#repeatBudget}. The
+ * check assumes that timestamps within a partition never go backwards by more than that duration. Where offsets allow records to be
+ * counted, the group must also have at least as many records left to read on the mirror as on the source. Immutable and thread-safe.
  */
 public final class CutoverCheck {
     /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */

@@ -39,9 +39,9 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
- * listings. The export therefore tries to describe a topic or group that does not exist. If Kafka denies such a request, ACLs might also
- * hide existing topics or groups. For a complete backup, a principal needs {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster,
- * all topics and all groups.
+ * listings. To detect this, the export tries to describe a topic or group with a made-up name. If Kafka denies the request instead of
+ * reporting that the name does not exist, ACLs might also hide existing topics or groups. For a complete backup, a principal needs
+ * {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} on the cluster, all topics and all groups.
  *
  * <p>Each call has its own timeout. Topics, groups and configs are requested in batches of at most 200, and partitions in batches of at
  * most 1000.

@@ -151,7 +151,8 @@ public final class RestoreOptions {
         /**
          * Limits the restore to these topics and groups, with their configs. Offsets are restored if their topic or their group is named.
          * Broker configs, ACLs, quotas and users are left alone. Planning throws an {@link IllegalArgumentException} for a name that is not
-         * in the backup. By default, everything in the backup is restored, including resources that were deleted on purpose.
+         * in the backup. By default, everything in the backup is restored, including resources that were deliberately deleted after the
+         * backup was taken.
          *
          * @param topics the names of topics; empty for none
          * @param groups the ids of groups; empty for none

@@ -21,8 +21,8 @@ import java.util.TreeMap;
  *       a limit needs your consent: you accept its risks with {@link RestoreOptions.Builder#consent}. A config change that could lock
  *       clients out needs consent on any target.
  *   <li>Committed offsets are restored for groups without members. If the cluster id and topic id match the backup, the restore uses the
- *       offset values in the backup. If the ids do not match and you chose {@link OffsetRestore#BY_TIMESTAMP}, the restore looks up the
- *       offsets by timestamp.
+ *       offset values in the backup. If an id differs, the offsets are skipped with a warning by default. With
+ *       {@link OffsetRestore#BY_TIMESTAMP}, they are looked up by timestamp instead.
  * </ol>
  *
  * <p>Nothing is ever deleted. No partition or replica is removed, and no committed offset is removed or moved backwards. If the state of an
