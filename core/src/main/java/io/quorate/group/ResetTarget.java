@@ -18,11 +18,12 @@ public sealed interface ResetTarget {
     record Latest() implements ResetTarget {}
 
     /**
-     * Commits the group's current offsets again. The new commit keeps the offsets from expiring in two kinds of group: groups that use
-     * {@code group.protocol=consumer}, and groups that commit offsets but have never had members. The offsets of a classic group that had
-     * members still expire {@code offsets.retention.minutes} after the last member left. For such a group, the {@link ResetPlan} (the
-     * preview of the reset) includes a note about the expiry. Unless the reset request uses {@link ResetRequest.OutOfRange#CLAMP}, an
-     * offset that is out of range is committed unchanged, and the plan includes a note about it.
+     * The group's current offsets, which the reset commits again. An offset that is outside the log is committed unchanged, with a note in
+     * the {@link ResetPlan}, unless the request uses {@link ResetRequest.OutOfRange#CLAMP}.
+     *
+     * <p>The new commit keeps the offsets from expiring if the group uses {@code group.protocol=consumer} or has never had members. It does
+     * not have this effect in a classic group that had members: those offsets still expire {@code offsets.retention.minutes} after the last
+     * member left, and the plan includes a note about the expiry.
      */
     record Current() implements ResetTarget {}
 

@@ -20,8 +20,8 @@ import java.util.Optional;
  * ClusterHealth verdict = HealthCheck.with(policy).check(quorate.observe());
  * }</pre>
  *
- * <p>The check requires every section of the cluster state, such as brokers, topics and configs. A missing or partial section is reported
- * as a finding, and the cluster is then not reported as healthy.
+ * <p>The check uses every section of the cluster state, such as brokers, topics and configs. A missing or partial section is reported as a
+ * finding, and the cluster is then normally not reported as healthy. For the exceptions, see {@link SightFinding.NotVisible}.
  *
  * <p>The running time and memory use of the check grow with the partition count; no object is allocated for a healthy partition.
  *

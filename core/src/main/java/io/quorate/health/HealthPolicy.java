@@ -180,9 +180,9 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many voters may be down without a critical finding. The finding is critical if more than this number of voters are down
-         * and the metadata quorum cannot tolerate another failure. With the default of 0, a cluster of three combined nodes is critical
-         * during every restart. Set the value to 1 to avoid those alerts.
+         * Sets how many voters may be down without a critical finding, even if one more failure would lose the metadata quorum. While the
+         * quorum can tolerate another failure, the finding is only a warning, regardless of this setting. With the default of 0, a cluster
+         * of three combined nodes is critical during every restart. Set the value to 1 to avoid those alerts.
          *
          * @param voters the number of voters; must not be negative
          * @return this builder

@@ -23,7 +23,7 @@ public enum HealthSection {
     TOPICS,
     /**
      * {@code min.insync.replicas} and the other topic configs. Some managed Kafka services do not report the replicas of a partition. The
-     * health check then treats this section as incomplete.
+     * health check then cannot compare the ISR with {@code min.insync.replicas}, so it treats this section as incomplete.
      */
     TOPIC_CONFIGS,
     /** The per-broker configs. */

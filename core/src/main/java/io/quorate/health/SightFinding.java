@@ -121,8 +121,9 @@ public sealed interface SightFinding extends HealthFinding {
 
     /**
      * Some state is never available on this cluster: the Kafka release does not report it, kafka-clients is too old to request it, or the
-     * health check's settings ({@link HealthPolicy}) exclude it. If the principal is not authorized to read a topic's configs and all
-     * replicas of that topic are in sync, this finding also lists those configs as unavailable.
+     * health check's settings ({@link HealthPolicy}) exclude it. This finding also lists topic configs that the principal is not authorized
+     * to read, but only while all replicas of the topic are in sync. Once a replica is out of sync, the check needs
+     * {@code min.insync.replicas}, and reports the configs as {@link NotObserved} unless the policy ignores them.
      *
      * @param gaps the unavailable state
      * @param severity the severity of the finding, which is a warning if the health status depends on any of the unavailable state

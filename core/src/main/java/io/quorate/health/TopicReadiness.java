@@ -39,11 +39,16 @@ public record TopicReadiness(Status status, String reason) {
      * Checks the given topics in an observed cluster state, without sending requests. Other topics do not affect the result, even if they
      * could not be read.
      *
-     * <p>If a replica is out of sync and the value of {@code min.insync.replicas} could not be read, the status is {@code UNKNOWN}. If the
-     * value exceeds the number of replicas and the leader's Kafka release is unknown, the status is also {@code UNKNOWN}. The release
-     * matters because a leader before Kafka 3.7 rejects {@code acks=all} writes to such a topic (see
-     * {@link io.quorate.cluster.MinIsr#unknownCap}). If all replicas are in sync and the value is unknown, the status is {@code UP}, and
-     * the reason says that the value was not checked. On a Kafka service that reports no replica lists, only leaders are checked.
+     * <p>If some information is missing, these rules apply:
+     *
+     * <ul>
+     *   <li>If {@code min.insync.replicas} could not be read, the status is {@code UNKNOWN} while a replica is out of sync. While all
+     *       replicas are in sync, the status is {@code UP}, and the reason says that the value was not checked.
+     *   <li>If {@code min.insync.replicas} exceeds the number of replicas and the leader's Kafka release is unknown, the status is
+     *       {@code UNKNOWN}, because a leader before Kafka 3.7 would reject {@code acks=all} writes. See
+     *       {@link io.quorate.cluster.MinIsr#unknownCap}.
+     *   <li>If the Kafka service reports no replica lists, only leaders are checked.
+     * </ul>
      *
      * @param topics the topic names; if there are none, the result says only that the brokers respond
      * @param state the state of the whole cluster, or at least of these topics. The state must include the topics and the topic configs

@@ -18,8 +18,8 @@ public final class ClusterConditions {
     private ClusterConditions() {}
 
     /**
-     * Returns a condition that holds when the given brokers are registered and not fenced. A {@link Section} is a part of the cluster state
-     * that you can choose to read. This condition needs no section, because brokers are always read.
+     * Returns a condition that holds when the given brokers are registered and not fenced. It works regardless of which {@linkplain Section
+     * sections of the cluster state} you observe, because brokers are always read.
      *
      * @param nodeIds the broker ids
      * @return the condition

@@ -154,9 +154,10 @@ public final class ClusterObserver {
         }
 
         /**
-         * Sets the sections to read in addition to the brokers. By default, all are read. If a topic has fewer replicas than its
-         * {@code min.insync.replicas}, whether it accepts writes depends on the broker's Kafka release. To determine the release in that
-         * case, the observer also reads the necessary features and broker configs, provided that the principal may read them.
+         * Sets the sections to read in addition to the brokers. By default, all are read. The observer may read the features and broker
+         * configs even if you leave them out, provided that the principal may read them. It does so if a topic has fewer replicas than its
+         * {@code min.insync.replicas}: whether that topic accepts writes depends on the broker's Kafka release, which these two sections
+         * reveal.
          *
          * @param wanted the sections
          * @return this builder

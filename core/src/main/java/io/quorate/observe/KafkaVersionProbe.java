@@ -264,9 +264,9 @@ public final class KafkaVersionProbe {
 
         /**
          * Sets the endpoint of a node, for the {@code ApiVersions} request that {@code Admin} does not expose. If a dedicated controller
-         * has no endpoint, the probe does not query that controller. If a broker has no endpoint, the probe queries that broker only
-         * through {@code Admin}. As an exception, if kafka-clients is older than 4.2, a broker's endpoint defaults to its advertised
-         * address.
+         * has no endpoint, the probe does not query that controller. If a broker has no endpoint, the behavior depends on the version of
+         * kafka-clients. With 4.2 or later, the probe queries that broker only through {@code Admin}. With an older version, it uses the
+         * broker's advertised address as the endpoint.
          *
          * @param nodeId the node
          * @param endpoint the address of one of the node's listeners. If the node is a controller, use a controller listener

@@ -15,8 +15,8 @@ import io.quorate.topic.TopicPolicies;
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
     /**
-     * Creates a policy. If an existing topic matches a {@linkplain io.quorate.topic.Ownership name or prefix that the policy manages}, the
-     * policy must declare that topic. Otherwise, the topic violates the policy. See {@link TopicPolicies#exactFor}.
+     * Creates a policy. An existing topic violates the policy if it matches a {@linkplain io.quorate.topic.Ownership name or prefix that
+     * the policy manages} but is not declared. See {@link TopicPolicies#exactFor}.
      */
     public ClusterPolicy {
         topics = topics.exactFor(access.owned());

@@ -64,8 +64,9 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
-     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures. If
-     * the newest value of a key might be missing from the target topic, the list also has an entry for that risk.
+     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures. A
+     * compacted target topic should end up with the newest value of each key. If the copy cannot verify this, for example because a key
+     * occurs in several source partitions with the same timestamp, the list also has an entry for that risk.
      */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();

@@ -169,9 +169,8 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Selects records with this timestamp or a later one. A record without a timestamp is reported as a gap. However, the broker's
-     * timestamp lookup determines the offset at which the read starts. All records before that offset are skipped, and no gap is reported
-     * for them even if they have no timestamp.
+     * Selects records with this timestamp or a later one. The read starts at the offset that the broker's timestamp lookup returns, and
+     * skips all earlier records without reporting a gap. From that offset on, a record without a timestamp is reported as a gap.
      *
      * @param time the earliest timestamp
      * @return the new query

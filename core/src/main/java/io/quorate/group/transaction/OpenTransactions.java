@@ -43,11 +43,12 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>If a long-running or hanging transaction is found, the search also reads the consumer groups to identify those that may be blocked.
  * </ol>
  *
- * <p>Requires Kafka 3.0 or later. The principal needs {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. If that
- * {@code DESCRIBE} permission is missing and no coordinator lists a transaction, the transaction is reported as {@code UNKNOWN} instead of
- * hanging. If a missing ACL prevents a read, the result normally includes a {@link Gap} that describes the failed read. That gap is omitted
- * when record timestamps show that the open transactions are too recent to be reported anyway. If {@link Builder#openFor} is set, the gap
- * is always included.
+ * <p>Requires Kafka 3.0 or later. The principal needs {@code READ} on the topics, and {@code DESCRIBE} on all transactional ids. Without
+ * that {@code DESCRIBE} permission, the coordinators may hide a transaction. A transaction that is open in a partition but that no
+ * coordinator lists is then reported as {@code UNKNOWN}, not as hanging.
+ *
+ * <p>If a missing ACL prevents a read, the result includes a {@link Gap} that describes the failed read. The gap is omitted only if
+ * {@link Builder#openFor} is not set and record timestamps show that the open transactions are too recent to be reported anyway.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -217,9 +218,9 @@ public final class OpenTransactions {
         }
 
         /**
-         * Reports every transaction that has been open for this long, including healthy ones. By default, a transaction is reported only if
-         * it is older than {@link #LONGER_THAN_ALLOWED}. If you do not call this method, an {@code ONGOING} transaction must also have
-         * exceeded its own {@code transaction.timeout.ms} by a minute.
+         * Reports every transaction that has been open for this long, including healthy ones. By default, the minimum age is
+         * {@link #LONGER_THAN_ALLOWED}, and an {@code ONGOING} transaction of that age is reported only if it has also exceeded its own
+         * {@code transaction.timeout.ms} by a minute.
          *
          * <p>The age of a hanging transaction is measured from the timestamp of its last record.
          *

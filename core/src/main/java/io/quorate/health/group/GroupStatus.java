@@ -5,12 +5,11 @@ package io.quorate.health.group;
  * Whether a consumer group keeps up, judged by consecutive polls of the health monitor. The status needs no lag threshold, which would
  * differ for every group.
  *
- * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. Such a group commits while it has
- * no members. If the monitor has seen such a commit, it reports the group as stopped or stalled only when the next commit is overdue. If
- * the monitor has seen only one such commit, the next commit is overdue after 30 polls. Otherwise, the next commit is overdue after twice
- * the longest observed interval between commits, or after 10 polls if that is longer. Only polls at which the group has lag are counted. An
- * offset reset that moves the offsets forward is treated as a commit from a group without members, because the monitor cannot distinguish
- * the two.
+ * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. Once the monitor has seen a group
+ * commit while it has no members, it reports that group as stopped or stalled only when the next commit is overdue. After the first such
+ * commit, the next one is overdue after 30 polls. After later commits, it is overdue after twice the longest observed interval between
+ * commits, but at least 10 polls. Only polls at which the group has lag are counted. To the monitor, an offset reset that moves the offsets
+ * forward looks like such a commit, so a reset can also delay these two statuses.
  */
 public enum GroupStatus {
     /** The group has no lag, or its lag is decreasing. */

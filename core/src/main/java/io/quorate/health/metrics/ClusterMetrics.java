@@ -188,11 +188,10 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many groups have series of their own. If there are more groups, they are ranked as follows. Groups that were active in
-         * the last 24 hours rank above the other groups. A group is active while it has members or is consuming. Within each of these two
-         * sets, a group ranks higher if it has stalled, has stopped or had its offsets rewound. Remaining ties are broken by the most
-         * recent activity, and then by the largest lag. A group that stopped before the monitor started therefore ranks below all running
-         * groups. If not set, the limit is 500.
+         * Sets how many groups have series of their own. The default is 500. If there are more groups, the groups that the monitor has seen
+         * active in the last 24 hours get series first. A group is active while it has members or is consuming, so a group that stopped
+         * before the monitor started ranks below all running groups. Ties are broken first in favor of groups that are stalled, stopped or
+         * rewound, then by the most recent activity, and then by the largest lag.
          *
          * @param groups the maximum number of groups; must not be negative
          * @return this builder

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  *       snapshot is too old.
  *   <li>The monitor survives a full outage. After three polls without a response, it backs off and sends only one lightweight request per
  *       attempt. It creates a new client if the old one does not recover. While every bootstrap address refuses connections, the monitor
- *       keeps its client closed, so that kafka-clients does not log connection errors. The monitor still tests those addresses at every
- *       poll, and resumes reading the cluster at the first poll after the outage. After a rejected login or certificate, the monitor waits
- *       up to six poll intervals between attempts.
+ *       keeps its client closed, so that kafka-clients does not log connection errors. Even while it backs off, the monitor tests the
+ *       bootstrap addresses at every poll, so it resumes reading the cluster at the first poll after the outage. However, if its login or
+ *       certificate was rejected, it waits up to six poll intervals between attempts.
  *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot reports how old each part
  *       of its data is.
  * </ol>

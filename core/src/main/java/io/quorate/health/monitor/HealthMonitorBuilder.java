@@ -157,9 +157,9 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Makes the monitor assume that the principal is allowed to describe every topic. Use this setting on clusters where the monitor cannot
-     * verify this permission. Without this setting, the health check on those clusters reports the topic list as unverified. If the
-     * monitor detects that ACLs hide topics, the setting has no effect.
+     * Makes the monitor assume that the principal is allowed to describe every topic. The monitor cannot verify this if the principal lacks
+     * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. Without this setting, the health check then reports
+     * that the topic list may be incomplete. If the monitor detects that ACLs hide topics, the setting has no effect.
      *
      * @return this builder
      */

@@ -46,7 +46,8 @@ public final class PolicyReconciler {
      * Returns a reconciler.
      *
      * @param topics the reconciler for topics
-     * @param access the reconciler for ACLs and quotas. It also determines which principal must never be locked out
+     * @param access the reconciler for ACLs and quotas. Its {@link AccessReconciler#caller() caller} is the principal that changes must
+     *     never lock out of the cluster
      * @return a reconciler that combines both
      */
     public static PolicyReconciler of(TopicReconciler topics, AccessReconciler access) {
