@@ -250,8 +250,8 @@ public final class Upgrades {
 
     /**
      * Resumes the unfinished run in the journal, whether it was begun by {@link #start}, {@link #finalizeUpgrade} or {@link #rollBack}. The
-     * run uses the plan that is stored in the journal. This method also resumes a run that was blocked or aborted. To avoid resuming a
-     * blocked or aborted run, a standby process should check {@link #status()} first. This method never begins a new finalization.
+     * run uses the plan that is stored in the journal. This method never begins a new finalization. It does resume a run that was blocked
+     * or aborted, so a process that should take over only after a crash must check {@link #status()} first.
      *
      * @param secrets the secrets of the plan's config changes, which the journal does not store
      * @return the run, with the same id; empty if there is none

@@ -21,10 +21,10 @@ public enum DeliveryFault {
     /** Freezes a broker that leads a partition. The broker's connections stay open, but it does not respond to requests. */
     FREEZE_BROKER,
     /**
-     * Makes the cluster reject writes with {@code acks=all}. The check kills a broker. For each topic that is receiving writes, it also
-     * raises {@code min.insync.replicas} to the replication factor. If an affected partition has several replicas, its ISR must then shrink
-     * below {@code min.insync.replicas}, or the check fails. An affected partition with only one replica goes offline instead. The check
-     * restores {@code min.insync.replicas} afterwards.
+     * Makes the cluster reject writes with {@code acks=all}. The check kills a broker that hosts partitions that are receiving writes, and
+     * temporarily raises {@code min.insync.replicas} of their topics to the replication factor. The check fails if the ISRs of those
+     * partitions do not shrink below that minimum. If a topic has only one replica, its config is not changed, and its partitions on the
+     * killed broker go offline instead.
      */
     BELOW_MIN_ISR,
     /** Restarts all nodes, one at a time. */
@@ -39,13 +39,15 @@ public enum DeliveryFault {
      * Stops the application, reverts the last offset commits of all its groups, and starts it again. This simulates a crash between
      * processing and commit. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}.
      *
-     * <p>The following two restrictions apply by default. Neither applies if you select this fault with {@link DeliveryCheck#faults}.
-     * First, if the test uses a {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn shared or existing cluster}, the check skips the
-     * fault. The fault could otherwise rewind the groups of other applications.
+     * <p>If you select this fault with {@link DeliveryCheck#faults}, the two restrictions below do not apply. Otherwise:
      *
-     * <p>Second, the check skips any group that commits its offsets in a transaction that also writes records. If you use
-     * {@code restartWith}, the group is skipped regardless of which topics the transaction writes to. If you use {@code application}, the
-     * group is skipped only if the transaction writes to the output topic, to a changelog topic, or to a topic that another group reads.
+     * <ul>
+     *   <li>The fault is skipped on a {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn shared or existing cluster}, where it could
+     *       rewind the groups of other applications.
+     *   <li>A group is not rewound if it commits its offsets in the same transaction as its results. With {@code application}, results are
+     *       records for the output topic, a changelog topic, or a topic that another group reads. With {@code restartWith}, records for any
+     *       topic count as results.
+     * </ul>
      */
     LOST_COMMIT,
     /**
@@ -55,10 +57,10 @@ public enum DeliveryFault {
      */
     ABORTED_TRANSACTIONS,
     /**
-     * Makes the brokers reject the application's writes to every topic, with an error that producers do not retry. To cause the error, the
-     * check temporarily lowers the timestamp limits of each topic that the application writes to. Records younger than 1 ms are still
-     * accepted. If the producer is transactional, the check lowers {@code max.message.bytes} instead, and batches of up to 78 bytes are
-     * still accepted. If the application exits or stalls, the check restarts it.
+     * Makes the brokers reject the application's writes, with an error that producers do not retry. The check temporarily sets the
+     * timestamp limits of each topic that the application writes to, except input topics, to 0. Only records younger than 1 ms are then
+     * accepted. If a topic has a transactional producer, the check instead lowers {@code max.message.bytes} to 78 bytes, which still admits
+     * transaction markers. If the application exits or stalls, the check restarts it.
      *
      * <p>If the check has no {@link DeliveryCheck#application}, this fault does not run by default. To run it, pass it to
      * {@link DeliveryCheck#faults} and leave out {@link #CRASH_DURING_OUTAGE}. If you select both faults without {@code application}, for

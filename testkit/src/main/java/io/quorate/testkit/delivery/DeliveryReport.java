@@ -23,10 +23,9 @@ import java.util.stream.Stream;
  * it succeeded.
  *
  * <p>The {@code assert} methods throw an {@link AssertionError} that names the items, the fault and the evidence. The error also names the
- * likely cause if the evidence rules out other causes. If an assertion fails and the check used {@link DeliveryCheck#application}, the
- * application's log and the brokers' files are kept. The error gives the path of the application's log. The test owns a cluster if closing
- * the cluster stops its nodes. If the cluster is already closed, or the test does not
- * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn own} the cluster, the application's log is kept in {@code java.io.tmpdir}.
+ * likely cause if the evidence rules out other causes. If the check used {@link DeliveryCheck#application}, the error gives the path of the
+ * application's log. That log is kept in the cluster's directory, together with the brokers' files. If the cluster is already closed, or is
+ * a {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn shared or existing cluster}, the log is kept in {@code java.io.tmpdir}.
  *
  * <p>Immutable.
  */
@@ -119,8 +118,9 @@ public final class DeliveryReport {
 
     /**
      * {@return the number of items that are not required to reach the output} Such an item is not reported as lost if it is missing. An
-     * item is counted here if the call that submitted it failed or timed out. An item is also counted if it was submitted before the
-     * application had delivered any item with the same key.
+     * item is counted here if the call that submitted it failed or timed out. If the check has no {@link DeliveryCheck#application}, the
+     * items that precede the first delivered item of their key are counted too, because a consumer with {@code auto.offset.reset=latest}
+     * skips records that were written before it was assigned its partitions.
      */
     public long unknown() {
         return unknown;
@@ -166,10 +166,10 @@ public final class DeliveryReport {
     /**
      * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
-     * <p>This method also checks replication if all of these conditions hold: the check used {@link DeliveryCheck#application}, its faults
-     * include {@link DeliveryFault#KILL_LEADER}, the cluster has several brokers, and {@code cluster.isOwn()} is true. If the application
-     * writes to a topic with only one replica, this assertion then fails. However, if the cluster's default replication factor is 1 and the
-     * topic was created during the run, {@link #assertConclusive} fails instead.
+     * <p>This assertion also fails if the application writes to a topic with only one replica. That rule applies only if the check used
+     * {@link DeliveryCheck#application} and {@link DeliveryFault#KILL_LEADER}, on a cluster that has several brokers and that the test
+     * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn owns}. If the topic was created during the run and the cluster's default
+     * replication factor is 1, {@link #assertConclusive} fails instead of this assertion.
      *
      * @return this
      */

@@ -15,9 +15,9 @@ public enum Peers {
      * heartbeats, metadata and votes. In ZooKeeper mode, this constant selects the connections to ZooKeeper, which are used for sessions,
      * metadata and controller election.
      *
-     * <p>A broker that is cut off from the controllers keeps serving outdated metadata, in which it is online and still a leader. If the
-     * admin client of an assertion is connected to that broker, the assertion sees the outdated metadata. To prevent this, also cut the
-     * broker off from {@link #CLIENTS}.
+     * <p>A broker that is cut off from the controllers keeps serving outdated metadata, in which it is online and still a leader. If your
+     * test checks the cluster's state with an admin client, that client may get the outdated metadata from this broker. To prevent this,
+     * also cut the broker off from {@link #CLIENTS}.
      */
     CONTROLLERS(Traffic.CONTROLLER),
     /** Producers, consumers and admin clients. */

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * void readsWhatItWrote(TestCluster cluster, @KafkaTopic String orders) { ... }
  * }</pre>
  *
- * <p>Other cluster settings come from the nearest {@link KafkaTest}, or from its defaults. If either annotation is on a class, the tests of
- * that class share one cluster per release until the last test ends. However, if {@code KafkaTest} is on the method, each invocation gets
- * its own cluster. Each invocation also gets its own cluster if {@code KafkaVersions} is on the method and no {@code KafkaTest} applies.
+ * <p>Other cluster settings come from the nearest {@link KafkaTest}, or are its defaults if there is none. If that {@code KafkaTest} is on
+ * a class, the tests of the class share one cluster per release until the last test ends. If it is on the method, each invocation gets its
+ * own cluster. Without a {@code KafkaTest}, the position of {@code KafkaVersions} decides in the same way.
  *
  * <p>A method or nested class cannot declare releases if its enclosing class already does. This annotation can be used as a meta-annotation
  * to define a team's standard releases.

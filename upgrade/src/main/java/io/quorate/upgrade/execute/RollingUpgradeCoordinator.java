@@ -239,9 +239,11 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long to wait for a restarted node whose log recovery or catch-up has stopped making progress. The default is 10 min.
-         * Time during which the cluster's state cannot be read is counted separately. If that time reaches the same limit, the run ends as
-         * {@code BLOCKED}, and the node keeps its new release and settings.
+         * Sets how long a restarted node may go without progress in its log recovery or catch-up. The default is 10 min. After that, the
+         * run ends as {@code BLOCKED}. If the node received a config change that you requested and can be stopped safely, the run first
+         * tries to restore the node's previous release and settings. Otherwise, the node keeps the new ones. Time during which the
+         * cluster's state cannot be read does not count against the node, but has a separate limit of the same length. If that limit is
+         * reached, the run also ends as {@code BLOCKED}, and the node always keeps its new release and settings.
          *
          * @param value a positive duration
          * @return this builder
@@ -288,8 +290,8 @@ public final class RollingUpgradeCoordinator {
 
         /**
          * Sets how often to poll the cluster, and how many consecutive polls must agree that a node is safe to stop or has rejoined the
-         * cluster. By default, three polls must agree. They are 0.1 s apart on a healthy cluster, and up to 2 s apart during a long wait or
-         * after a problem.
+         * cluster. By default, three polls must agree, and the interval varies: it is 0.1 s on a healthy cluster, and up to 2 s during a
+         * long wait or after a problem. An interval that you set is fixed.
          *
          * @param interval the time between polls; must be positive
          * @param agreeing the number of consecutive polls that must agree; must be at least 1
@@ -329,10 +331,15 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long the first node of each role (controller, broker or combined) runs before the others are restarted. The default
-         * depends on the change. For a plain restart or a patch upgrade, the run does not wait. For any other version change, the run waits
-         * up to 1 min for records to be written to the restarted node. If the node was restarted to change the inter-broker protocol or the
-         * message format, or to migrate between ZooKeeper and KRaft, the run waits for the full minute.
+         * Sets a fixed time for which the first restarted node of each role (controller, broker or combined) runs before the others are
+         * restarted. By default, the wait depends on the change:
+         *
+         * <ul>
+         *   <li>A plain restart or a patch upgrade: no wait.
+         *   <li>Any other version change: until records are written to the restarted node, but at most 1 min. There is no wait if the
+         *       node's partitions received no writes during its restart.
+         *   <li>A change of the inter-broker protocol or the message format, or a migration between ZooKeeper and KRaft: always 1 min.
+         * </ul>
          *
          * @param value zero or a positive duration
          * @return this builder

@@ -126,10 +126,10 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Starts or resumes the rollback to ZooKeeper. The rollback applies to the brokers that are currently in the cluster. It removes the
-     * KRaft controllers, so a later migration begins from scratch. If the quorum is down, its controllers are started first. If you request
-     * an abort or a pause while control passes from the KRaft controllers to a broker, the request is deferred until that handover is
-     * complete.
+     * Starts or resumes the rollback to ZooKeeper. The rollback covers the brokers that are in the cluster now, even if they differ from
+     * those in the plan. If the KRaft quorum is down, its controllers are started first. At the end, the rollback removes the KRaft
+     * controllers, so a later migration begins from scratch. If you request an abort or a pause while control passes from the KRaft
+     * controllers to a broker, the request is deferred until that handover is complete.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread

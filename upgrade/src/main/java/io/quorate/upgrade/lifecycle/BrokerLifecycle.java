@@ -194,9 +194,9 @@ public interface BrokerLifecycle {
      * @param nodeId the node id
      * @param pattern the MBean name pattern, for example {@code kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,*}
      * @param attribute the attribute name, for example {@code Count}
-     * @return the values by MBean name. If the result is unavailable, clients that are too old for Kafka 4.0 are not detected. In that
-     *     case, the coordinator also depends on {@link #serverLog} to follow a KRaft broker's log recovery. It extends the timeout for the
-     *     broker's start only if that log shows progress
+     * @return the values by MBean name. The coordinator uses them to detect clients that are too old for Kafka 4.0, and to extend the start
+     *     timeout of a KRaft broker that is recovering its logs. If the result is unavailable, old clients are not detected, and the
+     *     timeout is extended only if {@link #serverLog} shows progress
      */
     default Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
         return notAvailable(pattern + " of node " + nodeId);
