@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
  *
  * <p>Offsets differ between the clusters, so the check compares a group's two positions by the timestamp of the record that the group reads
  * next. On the mirror, that record must not be newer than on the source, and may be older by at most {@link Builder#repeatBudget}. The
- * check assumes that timestamps within a partition never go backwards by more than that duration. Where offsets allow records to be
- * counted, the group must also have at least as many records left to read on the mirror as on the source. Immutable and thread-safe.
+ * check assumes that timestamps within a partition never go backwards by more than that duration. The group must also have at least as many
+ * records left to read on the mirror as on the source. Records cannot be counted in a compacted or transactional topic, so the check can
+ * miss skipped records there if timestamps are equal or out of order. Immutable and thread-safe.
  */
 public final class CutoverCheck {
     /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */

@@ -106,8 +106,8 @@ public final class HealthSnapshot {
     }
 
     /**
-     * Returns the transactions that have been open for longer than
-     * {@link io.quorate.group.transaction.OpenTransactions#LONGER_THAN_ALLOWED}. They are refreshed at the same interval as configs.
+     * Returns the transactions that have been open for too long, according to the defaults of
+     * {@link io.quorate.group.transaction.OpenTransactions}. They are refreshed at the same interval as configs.
      *
      * @return the transactions; unavailable if they were not requested, or the principal may not read them
      */

@@ -68,7 +68,7 @@ public final class StartUpResult implements OperationResult {
     /**
      * Re-evaluates the same differences, using a custom rule to decide which of them are violations.
      *
-     * @param fails selects the violations among all differences; {@code drift -> true} makes every difference a violation
+     * @param fails selects the violations among the current violations and warnings; {@code drift -> true} selects them all
      * @return the new start-up result
      */
     public StartUpResult failingOn(Predicate<TopicDrift> fails) {

@@ -66,8 +66,9 @@ import org.slf4j.LoggerFactory;
  * hide other topics, its {@link TopicReport} says so in a "Not checked" line. Hidden topics do not cause a check to fail.
  *
  * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
- * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
- * min ISR. The broker count excludes controllers. It includes stopped brokers, except in ZooKeeper mode.
+ * cluster's defaults if those are higher. If there are enough brokers, it gets at least one replica more than its min ISR. On a cluster
+ * with one or two brokers, the topic gets one replica on each broker and the default min ISR. The broker count excludes controllers. It
+ * includes stopped brokers, except in ZooKeeper mode.
  *
  * <p>If the cluster rejects a value that the reconciler chose for a new topic, the cluster's default is used instead. The result names the
  * chosen values. These values do not become part of the policy, so later checks do not enforce them.

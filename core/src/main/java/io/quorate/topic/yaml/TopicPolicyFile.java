@@ -141,10 +141,12 @@ public final class TopicPolicyFile {
     }
 
     /**
-     * Formats policies as YAML that {@link #parse} reads back as equal policies.
+     * Formats policies as YAML that {@link #parse} reads back as equal policies. Of merged policies, only one set of
+     * {@linkplain TopicPolicies#rules() rules} is written.
      *
      * @param policies the policies to write
      * @return YAML
+     * @throws IllegalArgumentException if the policies {@linkplain TopicPolicies#hasMultipleOwners() have multiple owners}
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static String format(TopicPolicies policies) {

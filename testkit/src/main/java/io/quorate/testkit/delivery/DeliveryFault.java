@@ -24,7 +24,7 @@ public enum DeliveryFault {
      * Makes the cluster reject writes with {@code acks=all}. The check kills a broker that hosts partitions that are receiving writes, and
      * temporarily raises {@code min.insync.replicas} of their topics to the replication factor. The check fails if the ISRs of those
      * partitions do not shrink below that minimum. If a topic has only one replica, its config is not changed, and its partitions on the
-     * killed broker go offline instead.
+     * killed broker go offline instead. Needs Kafka 2.3 or later.
      */
     BELOW_MIN_ISR,
     /** Restarts all nodes, one at a time. */
@@ -60,7 +60,8 @@ public enum DeliveryFault {
      * Makes the brokers reject the application's writes, with an error that producers do not retry. The check temporarily sets the
      * timestamp limits of each topic that the application writes to, except input topics, to 0. Only records younger than 1 ms are then
      * accepted. If a topic has a transactional producer, the check instead lowers {@code max.message.bytes} to 78 bytes, which still admits
-     * transaction markers. If the application exits or stalls, the check restarts it.
+     * transaction markers. If the application exits or stalls, the check restarts it. The fault is skipped before Kafka 2.3, and on a
+     * shared or existing cluster.
      *
      * <p>If the check has no {@link DeliveryCheck#application}, this fault does not run by default. To run it, pass it to
      * {@link DeliveryCheck#faults} and leave out {@link #CRASH_DURING_OUTAGE}. If you select both faults without {@code application}, for
