@@ -17,9 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An immutable backup of a cluster's metadata: topics, dynamic configs, committed offsets, ACLs and quotas. It is
- * written as one JSON document in a stable order, so two backups of an unchanged cluster differ only in {@code
- * observedAt}.
+ * An immutable backup of a cluster's metadata: topics, dynamic configs, committed offsets, ACLs and quotas. It is written as one JSON
+ * document in a stable order, so two backups of an unchanged cluster differ only in {@code observedAt}.
  *
  * <pre>{@code
  * quorate.backup().writeTo(Path.of("cluster.json"));

@@ -20,8 +20,7 @@ public final class StreamsPreset {
     private StreamsPreset() {}
 
     /**
-     * Returns at-least-once settings that tolerate the loss of a broker or an instance. After a crash, records may be
-     * processed twice.
+     * Returns at-least-once settings that tolerate the loss of a broker or an instance. After a crash, records may be processed twice.
      *
      * @param bootstrapServers comma-separated {@code host:port} addresses, ideally one broker in each rack
      * @param applicationId the {@code application.id}, which is also the group id and the prefix of the internal topics

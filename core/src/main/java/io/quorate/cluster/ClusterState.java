@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * System.out.println(now.topic("orders").orElseThrow().partitionCount());
  * }</pre>
  *
- * <p>Immutable and thread-safe. Tests can build one: {@code ClusterState.builder("id",
- * now).brokers(...).topics(...).build()}.
+ * <p>Immutable and thread-safe. Tests can build one: {@code ClusterState.builder("id", now).brokers(...).topics(...).build()}.
  */
 public final class ClusterState {
     private final String clusterId;
@@ -234,8 +233,7 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the effective {@code min.insync.replicas} of a topic. If it differs between brokers, this is the highest
-     * value.
+     * Returns the effective {@code min.insync.replicas} of a topic. If it differs between brokers, this is the highest value.
      *
      * @param topicName the topic
      * @return the effective value, or empty if it was not read

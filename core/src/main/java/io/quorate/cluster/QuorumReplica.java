@@ -6,8 +6,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A node that replicates the metadata log: a voter, or an observer (every broker, and every controller that is not a
- * voter yet).
+ * A node that replicates the metadata log: a voter, or an observer (every broker, and every controller that is not a voter yet).
  *
  * @param nodeId its node id
  * @param directoryId the id of its metadata log directory; {@link Uuid#ZERO_UUID} if the brokers do not report it (before Kafka 3.9)

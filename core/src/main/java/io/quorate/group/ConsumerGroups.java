@@ -214,8 +214,7 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Sets the timeout of each call. The default is 10 s, as for {@link
-         * io.quorate.observe.ClusterObserver.Builder#callTimeout}.
+         * Sets the timeout of each call. The default is 10 s, as for {@link io.quorate.observe.ClusterObserver.Builder#callTimeout}.
          *
          * @param timeout the timeout; must be positive
          * @return this builder

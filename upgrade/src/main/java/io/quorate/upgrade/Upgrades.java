@@ -275,9 +275,8 @@ public final class Upgrades {
     }
 
     /**
-     * Abandons the unfinished run, so that another plan can be started. The journal's
-     * {@linkplain io.quorate.upgrade.lifecycle.Fence fencing token}, which locks out the journal's earlier owners, is not reset. No node is
-     * changed or started.
+     * Abandons the unfinished run, so that another plan can be started. The journal's {@linkplain io.quorate.upgrade.lifecycle.Fence
+     * fencing token}, which locks out the journal's earlier owners, is not reset. No node is changed or started.
      *
      * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run

@@ -161,8 +161,7 @@ public final class ClusterRestore {
     }
 
     /**
-     * A broker may have failed since planning, so the impact on eligible leader replicas is checked just before the
-     * write.
+     * A broker may have failed since planning, so the impact on eligible leader replicas is checked just before the write.
      */
     private Map<RestoreStep, Gap> elrLosses(List<RestoreStep> steps, RestoreOptions options) {
         Map<RestoreStep, Gap> losses = new HashMap<>();

@@ -41,8 +41,7 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
     }
 
     /**
-     * {@return the result as a JSON object with {@code success}, {@code text}, {@code ended} and {@code left}} See
-     * {@code docs/json.md}.
+     * {@return the result as a JSON object with {@code success}, {@code text}, {@code ended} and {@code left}} See {@code docs/json.md}.
      */
     @Override
     public String toJson() {

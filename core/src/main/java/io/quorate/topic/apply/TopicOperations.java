@@ -260,8 +260,7 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param from the current count, which guards against concurrent changes
      * @param to the new count
-     * @throws TopicOperationException if the current count differs, a reassignment interferes, or the brokers reject
-     *     the change
+     * @throws TopicOperationException if the current count differs, a reassignment interferes, or the brokers reject the change
      * @deprecated does not require you to accept the risk to key ordering; use {@link #planPartitions}
      */
     @Deprecated
@@ -402,8 +401,7 @@ public final class TopicOperations {
     /**
      * Returns the disk usage of each topic, all replicas included. Needs DESCRIBE on the cluster. Changes nothing.
      *
-     * @return bytes by topic, in alphabetical order; partial if a broker or a log dir is offline, and then sums may be
-     *     too low
+     * @return bytes by topic, in alphabetical order; partial if a broker or a log dir is offline, and then sums may be too low
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Observed<Map<String, Long>> sizes() {

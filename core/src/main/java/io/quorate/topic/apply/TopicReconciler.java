@@ -152,8 +152,7 @@ public final class TopicReconciler {
     }
 
     /**
-     * Reads the topics and plans what {@link #apply(TopicPolicies, Mode, TopicConsent...)} would do. Changes nothing in
-     * the cluster.
+     * Reads the topics and plans what {@link #apply(TopicPolicies, Mode, TopicConsent...)} would do. Changes nothing in the cluster.
      *
      * @param policies the declared topics
      * @param mode the allowed changes

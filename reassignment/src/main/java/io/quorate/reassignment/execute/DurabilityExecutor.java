@@ -102,10 +102,9 @@ public final class DurabilityExecutor {
      *
      * @param plan the plan to execute
      * @return a handle to the run
-     * @throws PlanRejectedException if the plan reports problems, or if the
-     *     {@linkplain io.quorate.reassignment.Reassignments retention check} finds that a receiving broker would delete records that the
-     *     leader keeps. Also thrown if the plan {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal lacks
-     *     permission to describe some topics
+     * @throws PlanRejectedException if the plan reports problems, or if the {@linkplain io.quorate.reassignment.Reassignments retention
+     *     check} finds that a receiving broker would delete records that the leader keeps. Also thrown if the plan
+     *     {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal lacks permission to describe some topics
      * @throws StalePlanException if the plan is for another cluster
      * @throws io.quorate.claim.ClaimException if another tool has {@linkplain io.quorate.claim.Claims claimed} (locked) a node, or the
      *     claims cannot be read

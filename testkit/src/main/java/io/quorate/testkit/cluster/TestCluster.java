@@ -178,9 +178,8 @@ public interface TestCluster extends AutoCloseable {
     void kill(int... nodeIds);
 
     /**
-     * Freezes nodes: their connections stay open, but the nodes do not respond. A paused node is still {@link
-     * NodeState#RUNNING}. Ignores nodes that are not running. May be called while another thread waits for nodes to
-     * start.
+     * Freezes nodes: their connections stay open, but the nodes do not respond. A paused node is still {@link NodeState#RUNNING}. Ignores
+     * nodes that are not running. May be called while another thread waits for nodes to start.
      *
      * @param nodeIds the nodes to pause
      * @throws TestClusterException if a node cannot be paused
@@ -241,10 +240,9 @@ public interface TestCluster extends AutoCloseable {
     }
 
     /**
-     * Replaces the binaries of a stopped node, effective from its next start. Other nodes can keep running. At each
-     * start, a ZooKeeper broker gets the {@code inter.broker.protocol.version} of the oldest release installed on any
-     * node, unless you set that property on the builder. With KRaft, raise {@code metadata.version} with {@code
-     * Admin.updateFeatures} after all nodes are upgraded.
+     * Replaces the binaries of a stopped node, effective from its next start. Other nodes can keep running. At each start, a ZooKeeper
+     * broker gets the {@code inter.broker.protocol.version} of the oldest release installed on any node, unless you set that property on
+     * the builder. With KRaft, raise {@code metadata.version} with {@code Admin.updateFeatures} after all nodes are upgraded.
      *
      * @param nodeId the node
      * @param distribution the Kafka to install

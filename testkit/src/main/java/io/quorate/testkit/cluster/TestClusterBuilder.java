@@ -143,8 +143,7 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Sets the kind of controller quorum. Default: dynamic for 3.9 and later; static for older releases and for
-     * containers.
+     * Sets the kind of controller quorum. Default: dynamic for 3.9 and later; static for older releases and for containers.
      *
      * @param newQuorum static or dynamic
      * @return this builder

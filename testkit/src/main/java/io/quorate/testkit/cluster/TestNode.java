@@ -43,8 +43,7 @@ public interface TestNode {
     /**
      * Reads a numeric JMX attribute. It is read inside the node's process, so no JMX port is opened.
      *
-     * @param objectName the name of the MBean, such as {@code
-     *     kafka.controller:type=KafkaController,name=ZkMigrationState}
+     * @param objectName the name of the MBean, such as {@code kafka.controller:type=KafkaController,name=ZkMigrationState}
      * @param attribute the attribute, such as {@code Value}
      * @return the value, or empty if the attribute does not exist or the node does not respond
      * @throws UnsupportedOperationException if the node is not a child process of this JVM

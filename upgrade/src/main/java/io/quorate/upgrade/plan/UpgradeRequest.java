@@ -347,8 +347,7 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Overrides a preflight check, so that its failure does not block the plan. Findings of severity {@code IMPOSSIBLE} still block
-         * it.
+         * Overrides a preflight check, so that its failure does not block the plan. Findings of severity {@code IMPOSSIBLE} still block it.
          *
          * @param check the check to override
          * @param reason why a failure of the check is acceptable. The reason is recorded with the run
