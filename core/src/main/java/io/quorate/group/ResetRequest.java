@@ -207,8 +207,8 @@ public final class ResetRequest {
 
         /**
          * Sets how the reset handles a target that is out of range. An offset is out of range if it is outside the log. A time is out of
-         * range in two cases: it is in the future, or it is later than every record in all partitions and the reset would skip unread
-         * records. The default is {@link OutOfRange#REFUSE}.
+         * range if it is in the future. A time after the last record of every selected partition resolves to the log end offsets, and is
+         * out of range if the group would then skip unread records. The default is {@link OutOfRange#REFUSE}.
          *
          * @param what whether to refuse the reset or to clamp the target
          * @return this builder

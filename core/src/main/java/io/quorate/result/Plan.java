@@ -47,8 +47,9 @@ public interface Plan {
 
     /**
      * Checks that this plan matches an approved plan. The two plans must make the same changes from the same starting values, and this plan
-     * must have no new risk. As an exception, this plan may include a change that the approved plan held back only because its risk had not
-     * been accepted, or because a group's consumers were still running. The check then passes, although the fingerprints differ.
+     * must have no new risk. The approved plan may list a change that could not be applied yet, because you had not accepted the change's
+     * risk, or because the affected consumer group was still active. Such a change and its risk count as approved, so the check passes if
+     * this plan applies the change, although the fingerprints then differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
      * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than

@@ -8,8 +8,8 @@ import java.time.Duration;
  * How long a group has been behind: the age of the next record that it will read. The age is estimated from the log end offsets that the
  * health monitor reads at each poll. The log is assumed to grow evenly between two polls.
  *
- * @param atLeast a lower bound of the age, never negative; zero if the group has no lag
- * @param exact whether {@code atLeast} estimates the age itself, rather than only a lower bound. The value is {@code false} if the record
+ * @param atLeast the estimated age, or a lower bound of it; never negative, and zero if the group has no lag
+ * @param exact {@code true} if {@code atLeast} is the estimated age; {@code false} if the record may be much older. That is the case if it
  *     was written before the oldest poll that the monitor still retains for the partition, or if any log end offset is unknown
  */
 public record LagTime(Duration atLeast, boolean exact) {
