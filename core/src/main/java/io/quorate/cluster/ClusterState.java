@@ -165,7 +165,7 @@ public final class ClusterState {
     /**
      * Returns the {@linkplain Claim claims} that tools currently hold. A tool uses a claim to announce that it is working on the cluster.
      * There are no claims unless the topic {@link Claim#TOPIC} exists. If this state was read through {@code Quorate.under(claim)}, the
-     * list omits that claim and {@linkplain io.quorate.claim.Claims#under the claims under which it was acquired}.
+     * list omits that claim and its {@linkplain io.quorate.claim.Claims#under parent claims} (the claims that it depends on).
      *
      * @return the claims. They are unavailable if that topic exists but the cluster was observed with only an {@code Admin}, which cannot
      *     read records. They are also unavailable if the topics could not be read, because it is then unknown whether that topic exists

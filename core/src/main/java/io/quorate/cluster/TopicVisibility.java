@@ -18,9 +18,9 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * <p>To find hidden topics, Quorate tries to describe the unlisted topics that appear in ACLs or in the brokers' log dirs.
  *
  * <p>By default, if topics are hidden or the listing cannot be verified, Quorate's health check reports the cluster's health as
- * {@code UNKNOWN}, and Quorate's metrics report the totals of unhealthy partitions as {@code NaN}. An unverified listing causes only an
- * {@code INFO} finding if the cluster does not support the requests that the verification needs, or if you have configured the health check
- * to ignore log dirs, on which the verification depends.
+ * {@code UNKNOWN}, and Quorate's metrics report the totals of unhealthy partitions as {@code NaN}. In two cases, an unverified listing
+ * causes an {@code INFO} finding instead. The first is a cluster that does not support the requests that the verification needs. The second
+ * is a health check that you have configured to ignore log dirs, because the verification depends on log dirs.
  */
 public final class TopicVisibility {
     private static final String SUBJECT = "topics that this principal may not describe";

@@ -32,8 +32,8 @@ public sealed interface TopicStep {
     record Create(String topic, int partitions, int replicationFactor, Map<String, String> configs)
             implements TopicStep {
         /**
-         * Quorate chooses the replication factor when it creates the topic. It chooses three, or the min ISR plus one if that is more, but
-         * no more than the number of brokers. If the cluster's default replication factor is higher than that choice, the default is used.
+         * Quorate chooses the replication factor when it creates the topic. It chooses {@code max(3, min.insync.replicas + 1)}, capped at
+         * the number of brokers. If the cluster's default replication factor is higher than that choice, the default is used.
          */
         public static final int CHOSEN = 0;
 

@@ -303,8 +303,8 @@ public final class Reassignments {
      * step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
      *
      * <p>If a broker died while it was receiving replicas, the resumed run sends the unfinished copies to another broker. However, the run
-     * cannot be resumed while the dead broker holds a complete replica, even one that this run copied. In that case, either start the
-     * broker and then resume the run, or decommission the broker with the same journal and then make a new durability plan.
+     * cannot be resumed while the dead broker holds a complete replica, even one that this run copied. In that case, start the broker and
+     * then resume the run. Alternatively, run a decommission plan for the broker, using this journal, and then make a new durability plan.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive

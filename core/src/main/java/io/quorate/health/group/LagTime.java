@@ -9,8 +9,8 @@ import java.time.Duration;
  * health monitor reads at each poll. The log is assumed to grow evenly between two polls.
  *
  * @param atLeast the estimated age, or a lower bound of it; never negative, and zero if the group has no lag
- * @param exact {@code true} if {@code atLeast} is the estimated age; {@code false} if the record may be much older. That is the case if it
- *     was written before the oldest poll that the monitor still retains for the partition, or if any log end offset is unknown
+ * @param exact {@code true} if {@code atLeast} is the estimated age; {@code false} if it is only a lower bound. The value is {@code false}
+ *     if the record predates the oldest poll that the monitor retains for the partition, or if any log end offset is unknown
  */
 public record LagTime(Duration atLeast, boolean exact) {
     /** No lag. */

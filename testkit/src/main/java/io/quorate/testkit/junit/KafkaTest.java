@@ -39,9 +39,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p><b>Spring.</b> Put the annotation on the class, for example next to {@code @SpringBootTest}. A Spring test cannot use it on a method.
  * The annotation overrides the broker addresses and security settings under {@code spring.kafka} and {@code spring.cloud.stream}, so the
- * application and the injected objects use the same cluster. In a Spring Cloud Stream binder, system properties and environment variables
- * take precedence over the annotation. If such a property or variable conflicts with the test cluster's connection settings, the
- * application is not started.
+ * application and the injected objects use the same cluster. However, the annotation cannot override the system properties and environment
+ * variables that a Spring Cloud Stream binder reads. If one of these conflicts with the test cluster's connection settings, the application
+ * is not started.
  *
  * <p>Spring test classes that share a cached application context also share one cluster, which stops after the context is closed. In a
  * Spring test, the brokers auto-create topics that are not listed in {@link #topics()}.
