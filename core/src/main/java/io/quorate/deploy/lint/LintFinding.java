@@ -4,7 +4,7 @@ package io.quorate.deploy.lint;
 import io.quorate.result.Finding;
 
 /**
- * A problem that {@link ManifestLint} found in a deployment file, such as a Compose file. The problem will break something at run time.
+ * A problem that {@link ManifestLint} found in a deployment file, such as a Compose file. The problem can break something at run time.
  *
  * @param rule the rule that reported it
  * @param severity the severity
@@ -17,7 +17,7 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
     public enum Severity {
         /** Records or the whole cluster will be lost, or the cluster will not start. */
         ERROR,
-        /** A failure will cause avoidable damage. */
+        /** A less severe or less certain problem, such as a setting that has no effect or that makes a broker failure more harmful. */
         WARNING
     }
 

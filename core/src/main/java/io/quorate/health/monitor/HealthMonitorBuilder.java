@@ -157,9 +157,9 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Makes the monitor assume that the principal is allowed to describe every topic. The monitor cannot verify this if the principal lacks
-     * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. Without this setting, the health check then reports
-     * that the topic list may be incomplete. If the monitor detects that ACLs hide topics, the setting has no effect.
+     * Makes the monitor assume that the principal may describe every topic. The monitor cannot verify this permission if the principal
+     * lacks DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. In those cases, the health check by default
+     * reports that the topic list may be incomplete. If the monitor detects that ACLs hide topics, this setting has no effect.
      *
      * @return this builder
      */

@@ -60,8 +60,8 @@ public final class TopicDeletion {
     }
 
     /**
-     * Reads back a plan that another process made. The restored plan shows the same consumer groups and last write time as the plan that
-     * was reviewed. {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed. Sends no request.
+     * Restores a plan that another process made, without contacting the cluster. The restored plan shows the same consumer groups and last
+     * write time as the reviewed plan. {@link #apply} refuses the plan if it no longer matches the cluster, and says what has changed.
      *
      * @param json the result of {@link TopicDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint (the digest of the planned changes)

@@ -20,10 +20,10 @@ import java.util.Optional;
  * is longer than two seconds, that interval is the threshold instead.
  *
  * <p>The run copies at most three large replicas to or from a broker at a time. With a throttle above 150 MB/s, the limit is instead one
- * large replica for each 50 MB/s. The run starts no further large copy on a broker while newly produced records use an eighth or more of
- * the broker's throttle. After starting a copy that needs a minute or more, the run measures the write rate for 15 s before it adds another
- * large copy on the same brokers. Setting {@code replicasIntoBroker}, {@code replicasOutOfBroker}, {@code partitionsInFlight} or
- * {@code bytesIntoBroker} turns these extra limits off.
+ * large replica for each 50 MB/s. Running copies must also replicate newly produced records. While that traffic uses an eighth or more of a
+ * broker's throttle, the run starts no further large copy on that broker. After starting a copy that needs a minute or more, the run
+ * measures the partition's write rate for 15 s before it adds another large copy on the same brokers. Setting {@code replicasIntoBroker},
+ * {@code replicasOutOfBroker}, {@code partitionsInFlight} or {@code bytesIntoBroker} turns these extra limits off.
  */
 public final class AdmissionLimits {
     private final Slots slots;

@@ -23,7 +23,7 @@ public record ConfigChange(Kind kind, String value) {
         SET,
         /** Deletes the value that is set for the config on the resource. */
         DELETE,
-        /** Adds the entries that the list lacks. Nothing can be appended to {@code *}. */
+        /** Adds the entries that the list lacks. Cannot be used if the config's current value is the wildcard {@code *}. */
         APPEND,
         /** Removes one occurrence of each entry. If no entry remains, the config is set to an empty list and is not deleted. */
         SUBTRACT

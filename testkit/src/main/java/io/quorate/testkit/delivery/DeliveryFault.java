@@ -44,9 +44,9 @@ public enum DeliveryFault {
      * <ul>
      *   <li>The fault is skipped on a {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn shared or existing cluster}, where it could
      *       rewind the groups of other applications.
-     *   <li>A group is not rewound if it commits its offsets in the same transaction as its results. With {@code application}, results are
-     *       records for the output topic, a changelog topic, or a topic that another group reads. With {@code restartWith}, records for any
-     *       topic count as results.
+     *   <li>A group is not rewound if it commits its offsets in a transaction that also writes records. With {@code restartWith}, those
+     *       records can be in any topic. With {@code application}, they must be in the output topic, a changelog topic, or a topic that
+     *       another group reads.
      * </ul>
      */
     LOST_COMMIT,
@@ -57,15 +57,14 @@ public enum DeliveryFault {
      */
     ABORTED_TRANSACTIONS,
     /**
-     * Makes the brokers reject the application's writes, with an error that producers do not retry. The check temporarily sets the
-     * timestamp limits of each topic that the application writes to, except input topics, to 0. Only records younger than 1 ms are then
-     * accepted. If a topic has a transactional producer, the check instead lowers {@code max.message.bytes} to 78 bytes, which still admits
-     * transaction markers. If the application exits or stalls, the check restarts it. The fault is skipped before Kafka 2.3, and on a
-     * shared or existing cluster.
+     * Makes the brokers reject the application's writes, with an error that producers do not retry. The check temporarily reconfigures each
+     * topic that the application writes to, except input topics. It sets the {@code message.timestamp.*.max.ms} configs to 0, so that only
+     * records younger than 1 ms are accepted. If a topic has a transactional producer, the check instead lowers {@code max.message.bytes}
+     * to 78 bytes, which still admits transaction markers. If the application exits or stalls, the check restarts it. The fault is skipped
+     * before Kafka 2.3, and on a shared or existing cluster.
      *
-     * <p>If the check has no {@link DeliveryCheck#application}, this fault does not run by default. To run it, pass it to
-     * {@link DeliveryCheck#faults} and leave out {@link #CRASH_DURING_OUTAGE}. If you select both faults without {@code application}, for
-     * example with {@code values()}, the check runs neither fault.
+     * <p>Without {@link DeliveryCheck#application}, this fault runs only if you select it with {@link DeliveryCheck#faults} and do not also
+     * select {@link #CRASH_DURING_OUTAGE}. If you select both faults in that case, for example with {@code values()}, neither fault runs.
      */
     FAILED_SENDS,
     /**
