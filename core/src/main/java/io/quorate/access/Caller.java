@@ -18,11 +18,11 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
 
     /**
      * Returns a caller that is subject to ACLs. Quorate protects the permissions that this principal has on the cluster resource. If the
-     * ACLs do not allow the principal to alter the cluster, Quorate assumes that it is a super user, unless its name appears to be
-     * misspelled.
+     * ACLs do not allow the principal to alter the cluster, Quorate assumes that the principal is a super user.
      *
-     * <p>A caller is treated as {@link #unknown()} if its name appears to be misspelled: either the name lacks a principal type such as
-     * {@code User:}, or the principal may not alter the cluster and its name resembles another one in the ACLs of the cluster resource.
+     * <p>However, Quorate treats the caller as {@link #unknown()} if its name appears to be misspelled. A name appears misspelled if it
+     * lacks a principal type such as {@code User:}. It also appears misspelled if the principal may not alter the cluster and has a name
+     * similar to that of another principal in the ACLs of the cluster resource.
      *
      * @param principal the principal, for example {@code User:deployer}
      * @return the caller

@@ -63,8 +63,8 @@ public final class Elections {
     }
 
     /**
-     * {@return a copy that assumes that no topic is hidden from the principal} A topic is hidden if the principal may not describe it. The
-     * assumption applies only when Quorate cannot verify that the principal may describe every topic.
+     * {@return a copy that assumes that no topic is hidden from the principal} A topic is hidden if the principal may not describe it.
+     * Quorate uses the assumption only if it cannot check for hidden topics. It still reports any hidden topics that it detects.
      */
     public Elections assumeAllTopicsVisible() {
         return new Elections(new ElectionReader(reader.calls(), reader.time(), true));

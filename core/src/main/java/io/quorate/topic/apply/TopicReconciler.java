@@ -251,8 +251,8 @@ public final class TopicReconciler {
      * <p>The risk of a step can depend on other configs and on broker defaults. If one of those configs or defaults has changed, the step
      * is also refused. Adding partitions to a compacted topic requires consent to {@code DATA_LOSS}. If a topic has become compacted since
      * planning and you did not give that consent, the step that adds partitions is refused. If you build your own plan from a copy or a
-     * part of {@link TopicChanges#steps()}, this method skips the check for compaction, because only the original list stores that
-     * precondition.
+     * part of {@link TopicChanges#steps()}, this method skips the check for compaction, because only the original list of steps records
+     * which topics need this check.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan has no {@linkplain TopicChanges#leftOut() unfixed violations}
@@ -462,8 +462,8 @@ public final class TopicReconciler {
 
         /**
          * Sets the replication throttle of each broker for reassignments. By default, there is no throttle. If the process is killed, the
-         * throttle stays on the brokers. You can then remove the throttle with {@code ThrottleJanitor}. If {@code TopicReplicas} saved the
-         * reassignment's progress in a journal, you can resume the reassignment instead.
+         * throttle stays on the brokers. You can then remove the throttle with {@code ThrottleJanitor}. If the {@linkplain #reassigner
+         * engine} ({@code TopicReplicas}) saved its progress in a journal, you can resume the reassignment instead.
          *
          * @param rate the rate in bytes per second; must exceed the produce rate of the reassigned topics times their new replication
          *     factor

@@ -79,15 +79,15 @@ import java.util.List;
  *   <li>a topic command with {@code --replica-assignment} or {@code --alter}
  *   <li>a {@code kafka-configs --alter} command for a topic
  *   <li>a {@code --delete} of a topic that the script has already created
- *   <li>a variable or a function that runs a command from the previous three items
+ *   <li>any command from the previous three items, even if the command is stored in a variable or is inside a function
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *
  * <p>Despite these rules, a script may contain wait and retry loops, may exit on an error or for {@code --help}, and may test whether the
- * broker is up or the topic exists. A call to a function that contains such a test is also allowed as a condition, even if the function
- * tests other things too. This class does not evaluate these conditions, loop conditions, {@code break} or {@code continue}. The policies
- * can therefore include topics that the script would not create when it runs. Look for such topics when you review the first plan made from
- * a script.
+ * broker is up or the topic exists. A condition may also call a function that tests for the broker or the topic, even if the function tests
+ * other things too. This class does not evaluate these conditions, loop conditions, {@code break} or {@code continue}. The policies can
+ * therefore include topics that the script would not create when it runs. Look for such topics when you review the first plan made from a
+ * script.
  */
 public final class TopicPolicyFile {
     /** A file of 10,000 topics has about 2 MB. */
@@ -141,8 +141,8 @@ public final class TopicPolicyFile {
     }
 
     /**
-     * Formats policies as YAML that {@link #parse} reads back as equal policies. Of merged policies, only one set of
-     * {@linkplain TopicPolicies#rules() rules} is written.
+     * Formats policies as YAML that {@link #parse} reads back as equal policies. {@linkplain TopicPolicies#merge Merged} policies can have
+     * several sets of rules, but this method writes only the set that {@link TopicPolicies#rules()} returns.
      *
      * @param policies the policies to write
      * @return YAML

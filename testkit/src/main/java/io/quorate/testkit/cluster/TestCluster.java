@@ -273,8 +273,8 @@ public interface TestCluster extends AutoCloseable {
 
     /**
      * Closes the cluster. If the test {@linkplain #isOwn owns} the nodes, they are killed, and their files are deleted unless they are
-     * {@linkplain #keepFiles kept}. If the test only connected to the cluster, the nodes keep running. The nodes of a
-     * {@linkplain TestClusterBuilder#shared() shared} cluster normally keep running too. A second call does nothing.
+     * {@linkplain #keepFiles kept}. If the test only connected to the cluster, the nodes keep running. The nodes of a shared cluster keep
+     * running too, except in the cases that {@link TestClusterBuilder#shared()} lists. A second call does nothing.
      */
     @Override
     void close();
