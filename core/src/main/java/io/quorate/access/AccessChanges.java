@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
- * A plan to make a cluster's ACLs and quotas match those that a policy declares. A violation is a difference from the policy that requires
- * action. If the plan does not fix a violation, the plan gives the reason.
+ * A plan to make a cluster's ACLs and quotas match those that a policy declares. A difference between the cluster and the policy is a
+ * violation if it requires action. If the plan does not fix a violation, the plan gives the reason.
  *
- * <p>The list that {@link #steps()} returns also records the ACLs that the cluster should end up with, and the risks that you accepted
- * (your {@linkplain AccessConsent consents}). A plan that you construct from a filtered or copied list lacks this information. For such a
- * plan, {@link #waiting} assumes that the steps describe the whole intended change, and that you have given every consent.
+ * <p>Quorate attaches hidden data to the list object that {@link #steps()} returns: the ACLs that the cluster should end up with, and the
+ * risks that you accepted (your {@linkplain AccessConsent consents}). A filtered or copied list lacks this data. If you construct a plan
+ * from such a list, {@link #waiting} assumes that the steps describe the whole intended change, and that you have given every consent.
  *
  * <p>While the plan is being applied, a principal must not gain any permission that the policy does not declare. This rule takes wildcard
  * principals and hosts, prefixes and implied operations into account. The rule is checked during planning, and again before each write:
@@ -42,7 +42,7 @@ import org.apache.kafka.common.acl.AclBinding;
  *       that DENY, declare it in the policy. If you want that DENY to be removed, declare an ALLOW for the denied access.
  *   <li>If {@code allow.everyone.if.no.acl.found} is set or cannot be read, a resource without ACLs may be open to everyone. The last
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If the policy declares
- *       none, the removal needs consent to {@link Risk#UNKNOWN_OWNER} with the resource as the subject.
+ *       no ACL for the resource, the removal needs an {@link AccessConsent} that names the resource and accepts {@link Risk#UNKNOWN_OWNER}.
  * </ul>
  *
  * @param clusterId the id of the cluster that the plan is for

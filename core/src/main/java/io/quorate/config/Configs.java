@@ -47,12 +47,12 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <p>After a change, Quorate reads the new values back from the brokers. The read skips brokers that are now offline or that failed to
  * report their configs before the change, so a cluster default can be changed while a broker is down. If a write times out, Quorate reads
- * the configs to find out whether the write was applied. If they do not show this, the result says "Outcome unknown".
+ * the configs to find out whether the write was applied. If Quorate cannot confirm the write, the result says "Outcome unknown".
  *
  * <p>Quorate refuses a new default if one of Kafka's internal topics could lose data by inheriting it, even if you pass
  * {@code Risk.DATA_LOSS} to {@link #apply}. If the configs of an internal topic cannot be read, Quorate assumes that the topic inherits the
- * default. An internal topic that the principal may not describe is not protected, because Quorate cannot see it: for such a topic, passing
- * {@code Risk.DATA_LOSS} is enough to apply the new default.
+ * default. Quorate cannot see an internal topic if the principal lacks {@code DESCRIBE} on it. That topic is therefore not protected: if
+ * you pass {@code Risk.DATA_LOSS}, the new default is applied even if the topic could lose data.
  *
  * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days.
  * The reset affects a broker whose properties file sets these times in hours or minutes (KAFKA-17584). To prevent this, the plan also sets
@@ -90,8 +90,8 @@ public final class Configs {
     }
 
     /**
-     * {@return a copy that assumes that the principal may describe every topic} The assumption is used only when Quorate cannot verify this
-     * permission.
+     * {@return a copy that assumes that the principal has {@code DESCRIBE} on every topic} The assumption is used only when Quorate cannot
+     * verify this permission. See {@link io.quorate.observe.ClusterObserver.Builder#assumeAllTopicsVisible()}.
      */
     public Configs assumeAllTopicsVisible() {
         return new Configs(calls, time, true);

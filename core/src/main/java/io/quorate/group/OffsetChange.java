@@ -8,8 +8,8 @@ import org.apache.kafka.common.TopicPartition;
  * The change that an offset reset makes to one partition.
  *
  * @param partition the partition
- * @param from the current committed offset; empty if there is none. For a share group, this is the start offset plus the number of later
- *     offsets that the group has acknowledged
+ * @param from the current committed offset; empty if there is none. For a share group, the value is the share-partition start offset plus
+ *     the number of later offsets that the group has already acknowledged
  * @param to the next offset that the group should read
  * @param logStart the log start offset when the plan was made; -1 if that offset could not be read
  * @param logEnd the log end offset when the plan was made; -1 if that offset could not be read

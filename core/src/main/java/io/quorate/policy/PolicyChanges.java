@@ -17,8 +17,8 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * A plan to make a cluster match its policy, which declares topics, ACLs and quotas. A violation is a difference from the policy that
- * requires action. If the plan does not fix a violation, the plan gives the reason.
+ * A plan to make a cluster match its policy, which declares topics, ACLs and quotas. A difference between the cluster and the policy is a
+ * violation if it requires action. If the plan does not fix a violation, the plan gives the reason.
  *
  * @param topics the topic changes, which are applied first
  * @param access the ACL and quota changes

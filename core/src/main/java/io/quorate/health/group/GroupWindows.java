@@ -14,8 +14,8 @@ import java.util.TreeMap;
 
 /**
  * Keeps a sliding window of recent polls for each consumer group. A poll is one reading of the groups by the health monitor. A window
- * contains ten polls, so the status of a group can stay {@link GroupStatus#UNKNOWN} for up to ten polls. A group without lag gets its
- * status sooner.
+ * holds ten polls, from which the group's status is derived. The status can stay {@link GroupStatus#UNKNOWN} until the window is full. A
+ * group without lag gets its status sooner.
  *
  * <p>Deleted groups are evicted. A window takes at most about 500 bytes for each group and partition.
  *

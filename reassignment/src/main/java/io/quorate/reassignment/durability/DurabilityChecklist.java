@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
  *
  * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. Raising the
  * cluster-wide default of {@code min.insync.replicas} would therefore block writes to new topics if the brokers create them with too few
- * replicas. On a cluster with that risk, the checklist does not require the higher default. The checklist then checks
- * {@code min.insync.replicas} only on existing topics, including topics that were created while a plan ran. The result of that check names
- * the broker configs that you must change before the default can be raised.
+ * replicas. On a cluster with that risk, the checklist does not require the higher default. Each existing topic that the policy covers
+ * must still have the required {@code min.insync.replicas}, even if the topic was created while a plan was running. The {@link Line} for
+ * that check names the broker configs that you must change before the default can be raised.
  *
  * @param lines one line per check; a check that could not be evaluated is not met
  */
