@@ -91,7 +91,7 @@ public final class Claims implements AutoCloseable {
 
     /**
      * {@return a copy whose claims use the given holder name} The default name consists of the process id and the host.
-     * @param name a human-readable holder name; claims conflict even if they have the same holder
+     * @param name a human-readable holder name. Using the same name for two claims does not prevent a conflict between them
      */
     public Claims heldBy(String name) {
         return new Claims(calls, log, notBlank("holder", name), expiry, parents, ignoresUnreadable);
@@ -243,7 +243,7 @@ public final class Claims implements AutoCloseable {
 
     /**
      * Internal use only. This method is public because Quorate's runs need it. The method checks that the claims that were passed to
-     * {@link #under} are still held. A run calls this method while it has no claim of its own.
+     * {@link #under} are still held. A run can thus detect the loss of a parent claim even while the run holds no claim of its own.
      *
      * @throws ClaimException if one of those claims is lost
      */

@@ -3,7 +3,7 @@ package io.quorate.error;
 
 /**
  * Indicates that a change was refused because it has a risk, such as data loss, that the caller has not explicitly accepted. This exception
- * is attached as the cause of the operation's failure. If the operation has several failures, only the first one becomes the cause.
+ * is the cause of the exception that the operation throws. If the operation fails for several reasons, the cause may be another exception.
  */
 public final class ConsentRequiredException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

@@ -23,8 +23,8 @@ import org.apache.kafka.common.TopicPartition;
  * spreadsheets may use them.
  *
  * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is normally skipped. If the
- * title could be a damaged data row, the title is reported as an error. For example, in a file without a header, a title that is a single
- * word or contains a number is an error.
+ * title looks like a malformed data row, reading the file fails. For example, a file without a header is rejected if its title is a single
+ * word or contains a number.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");

@@ -54,7 +54,10 @@ public record PlanWarning(Kind kind, String text) implements Finding {
          * lower maximum record size, or lacks tiered storage.
          */
         RECEIVER_SETTINGS,
-        /** To shrink the replicas of a tiered topic, reduce its local retention. Reducing total retention deletes remote records first. */
+        /**
+         * The plan frees disk space or copies a lot of data, and some topics in the cluster use tiered storage. To make their replicas
+         * smaller, reduce their local retention. Reducing their total retention instead deletes the records in remote storage first.
+         */
         TIERED_STORAGE
     }
 

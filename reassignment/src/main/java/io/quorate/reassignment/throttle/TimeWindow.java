@@ -25,8 +25,8 @@ import java.util.Optional;
  * <p>If the process that runs the reassignment crashes, the brokers keep the last throttle rate until you resume the reassignment.
  * {@link io.quorate.reassignment.Reassignments#resume()} uses the same window.
  *
- * <p>To continue or roll back a running reassignment while the window is closed, first call {@code close()} on its
- * {@code ReassignmentExecution}. Then start the same plan without a window, and with the same journal (the store of its progress).
+ * <p>To let a running reassignment or its rollback proceed while the window is closed, first call {@code ReassignmentExecution.close()}.
+ * Then start the same plan again without a window. Use the same journal (the store of the reassignment's progress).
  */
 public final class TimeWindow {
     private final LocalTime start;

@@ -92,9 +92,9 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns the cluster id from the node's {@code meta.properties}. The node's storage was formatted for that cluster. Changes nothing.
-     * If a controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} (the reason for missing data) of kind
-     * {@code FAILED}. The rollback of a ZooKeeper-to-KRaft migration then does not start that controller.
+     * Returns the cluster id that the node's storage was formatted with, from {@code meta.properties}. Changes nothing. If a controller's
+     * storage is empty, return {@link Observed#unavailable} with a {@link Gap} (the reason for missing data) of kind {@code FAILED}. This
+     * result prevents the rollback of a ZooKeeper-to-KRaft migration from restarting that controller with empty storage.
      *
      * @param nodeId the node id
      * @return the id. If the id is unavailable, the coordinator cannot verify in advance that this instance manages the right cluster. It

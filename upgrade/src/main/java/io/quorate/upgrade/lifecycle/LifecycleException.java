@@ -4,7 +4,7 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.error.KafkaOperationException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a node cannot be stopped, changed or started as requested. For its resulting state, call {@link BrokerLifecycle#status}. */
+/** Thrown when a node cannot be stopped, changed or started as requested. Call {@link BrokerLifecycle#status} to get the node's state. */
 public class LifecycleException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 

@@ -91,9 +91,8 @@ public interface ZooKeeperNodes {
      * Reads the state znodes of partitions. A ZooKeeper controller uses the version of a state znode as the partition epoch. A rollback
      * must therefore raise each version to at least the partition epoch that the brokers received from KRaft.
      *
-     * <p>If this method returns no states, as the default implementation does, a rollback cannot raise the versions and is refused. The
-     * exception is an implementation whose {@link #readClusterId()} also returns empty, for example because it overrides neither method.
-     * The rollback then continues, and warns that partitions may be unavailable.
+     * <p>If this method returns no states (the default), a rollback cannot raise the versions and is refused. However, if
+     * {@link #readClusterId()} also returns empty (its default), the rollback continues and warns that partitions may be unavailable.
      *
      * @param partitions the partitions to read; may be all partitions of the cluster
      * @return the states, without partitions whose znode does not exist
