@@ -12,9 +12,9 @@ import java.util.TreeMap;
  * Generates the {@code server.properties} of one node. The properties contain no secrets: passwords are references to files, which Kafka
  * reads through its {@code DirectoryConfigProvider}.
  *
- * <p>Values are preserved exactly: everything but printable ASCII is escaped. A value is rejected if it contains a character that Kafka or
- * a container runtime would treat as a separator. Therefore, the path of a mounted log directory or of the secrets directory must not
- * contain a comma or a colon. The SCRAM user name must not contain a comma.
+ * <p>Values are preserved exactly: everything but printable ASCII is escaped. Characters that Kafka or a container runtime would treat as
+ * separators are rejected. The path of a mounted log directory must not contain a comma or a colon. The path of the secrets directory must
+ * not contain a comma, a colon or a closing brace. The SCRAM user name must not contain a comma.
  */
 public final class ServerProperties {
     private static final Map<String, String> WHY = Map.of(

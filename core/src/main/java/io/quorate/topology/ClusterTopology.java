@@ -266,8 +266,8 @@ public final class ClusterTopology {
      *
      * @param namespace the Kubernetes namespace
      * @return the new topology
-     * @throws IllegalArgumentException if a rack's name cannot be part of a Kubernetes resource name, or if a node is known to run at an
-     *     address other than the DNS name of its pod
+     * @throws IllegalArgumentException if a rack's name cannot be part of a Kubernetes resource name, or if a node of an existing cluster
+     *     is known to run in another namespace or at an address other than the DNS name of its pod
      */
     public ClusterTopology inPods(String namespace) {
         return Pods.withHosts(this, namespace);
@@ -318,8 +318,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Returns the change that takes an existing cluster to this topology: the topology from which to generate the new files, and
-     * the order of the steps. Changes nothing.
+     * Plans how to take an existing cluster to this topology, without modifying the cluster. The result contains the ordered steps, and the
+     * topology from which to generate the new deployment files.
      *
      * <pre>{@code
      * TopologyChange growth = three.changeFrom(quorate.topology());

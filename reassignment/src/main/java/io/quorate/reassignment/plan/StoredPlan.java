@@ -79,8 +79,8 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the rebuilt plan} The plan reports a problem if a receiving broker would now delete existing records, as described in
-     * {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest, Function)}.
+     * {@return the rebuilt plan} The plan reports a problem if a receiving broker's current retention settings or cleanup policy would
+     * delete records that the leader keeps. See {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest, Function)}.
      * @param json the JSON returned by {@link ReassignmentPlan#toJson()}
      * @param state the cluster as it is now
      * @param oldestRecords a function that returns the timestamp of each partition's first record, omitting unknown timestamps
@@ -111,7 +111,7 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the plan of a run that has begun, even if its partitions have changed since}
+     * {@return the rebuilt plan of a reassignment that has already started} The plan is rebuilt even if its partitions have since changed.
      *
      * @param json the JSON returned by {@link #forJournal}
      * @param moves the plan's moves

@@ -302,9 +302,9 @@ public final class DeliveryCheck {
      * starting the application, and the report says so.
      *
      * <p>While both instances run, the new one may stay idle, but the old one must keep working. The check fails if the output stalls for 8
-     * seconds plus {@link #timeout} because the rebalance does not end, or because the old instance no longer reads its partitions. If the
-     * instances share a {@code group.instance.id}, the new one replaces the old one without a rebalance, and the report states that the
-     * handover of partitions was not tested.
+     * seconds plus {@link #timeout}, unless the rebalance has ended and the old instance has caught up on its partitions. If the instances
+     * share a {@code group.instance.id}, the new one replaces the old one without a rebalance, and the report states that the handover of
+     * partitions was not tested.
      *
      * @return this
      */
