@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
-/** A reason why it is not safe to stop a set of nodes now. The requested nodes are the nodes that you want to stop. */
+/** A reason why it is not safe to stop a set of nodes now. */
 public sealed interface UnsafeReason extends Finding {
     /**
      * The human-readable parts of a reason.
@@ -145,7 +145,7 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * A node other than the requested nodes is down.
+     * A node is down, and is not one of the nodes that you want to stop.
      *
      * @param nodeId the other node
      */
@@ -160,8 +160,8 @@ public sealed interface UnsafeReason extends Finding {
     }
 
     /**
-     * A node other than the requested nodes is unfenced but has stopped keeping up with the metadata log. It may have just crashed, so it
-     * is not counted as an ISR member.
+     * A node is unfenced but has stopped keeping up with the metadata log. It is not one of the nodes that you want to stop. The node may
+     * have just crashed, so it is not counted as an ISR member.
      *
      * @param nodeId the other node
      * @param behind the time since the node was last caught up

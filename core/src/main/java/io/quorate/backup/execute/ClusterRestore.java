@@ -52,8 +52,8 @@ import org.apache.kafka.clients.admin.Admin;
  * each creation, config and quota with {@code validateOnly}. If they refuse any change, nothing is written.
  *
  * <p>Altering configs requires Kafka 2.3 or later (KIP-339), and setting quotas requires 2.6 or later (KIP-546). Restoring committed
- * offsets exactly as they were saved requires 2.8 or later, because it relies on topic ids (KIP-516). This class is thread-safe. The caller
- * owns {@code Admin} and closes it.
+ * offsets exactly as they were saved requires 2.8 or later by default, because the restore compares topic ids (KIP-516) to verify that a
+ * topic is still the same. This class is thread-safe. The caller owns {@code Admin} and closes it.
  *
  * <p>If the backup lacks a topic's replica lists or configs, the restore does not create that topic. If ACLs hide some topics from the
  * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused.

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
  * @param findings the errors in the plan, each with the values involved; empty if its figures are correct and it violates no constraint
  * @param drift the changes in the cluster since the plan was made; empty if there are none
  * @param recomputed the number of replicas and bytes that the plan moves, as counted by the check, with a lower bound for each. No plan
- *     with the same constraints and balance can move less than the bound. If the plan names the brokers from which it computed a bound
- *     ({@link MovementBound#cut()}), the check recomputes that bound from the same brokers
+ *     with the same constraints and balance can move less than a proven bound. The check tests the plan's {@link MovementBound#proof()}
+ *     against the load of the brokers listed in {@link MovementBound#cut()}, if any. The check cannot recompute every bound. For example,
+ *     with a {@code POOLS} or {@code FLOW_DUAL} proof, the bounds here are not proven and only repeat the amounts moved
  */
 public record PlanVerification(List<String> findings, List<String> drift, MovementBound recomputed) {
     /** Copies the lists. */

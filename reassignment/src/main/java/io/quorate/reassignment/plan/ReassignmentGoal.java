@@ -207,9 +207,9 @@ public sealed interface ReassignmentGoal {
      * is the total size of the replicas that may move out of that log dir. Without the threshold, normal traffic would give every new plan
      * something to move.
      *
-     * <p>If a replica fits nowhere else, a log dir may exceed its limit by one fifth of the tolerance (1 % by default) to take that
-     * replica. Such an excess is only about half of the threshold, so even after some normal traffic, the next plan does not move replicas
-     * to remove it.
+     * <p>If a replica fits nowhere else, a log dir may take the replica and exceed its limit by up to {@code 0.2 * tolerance} (1 % by
+     * default). Removing this small excess would gain only about half of the threshold. The excess therefore does not cause moves in the
+     * next plan, even after some normal traffic.
      *
      * @param brokers the node ids of the brokers; empty for all
      */

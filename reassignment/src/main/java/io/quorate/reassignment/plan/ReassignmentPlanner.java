@@ -38,9 +38,9 @@ public final class ReassignmentPlanner {
     /**
      * Plans from an observed cluster state. If required data could not be read, the planner reports a problem and never guesses.
      *
-     * <p>Unless a topic overrides them, each replica uses the retention settings of its own broker. A new replica can therefore delete
+     * <p>Each replica uses the retention settings of its own broker, unless the topic overrides them. A new replica can therefore delete
      * records that the leader keeps. If a receiving broker has stricter settings than the leader, this method only adds a warning, because
-     * a cluster state does not show the age of the records. When the plan is executed, Quorate first checks whether any would be deleted.
+     * a cluster state does not show the age of the records. Before it moves replicas, Quorate checks whether records would be deleted.
      *
      * @param state the observed brokers, topics and ongoing reassignments. Log dirs are also required, unless the goal only changes
      *     leaders. Topic configs are required if the goal changes the replication factor
@@ -52,10 +52,10 @@ public final class ReassignmentPlanner {
     }
 
     /**
-     * Plans from an observed cluster state, and checks whether the new replicas would keep the existing records. Unless a topic overrides
-     * them, each replica uses the retention settings and cleanup policy of its own broker. If a receiving broker would delete records that
-     * the leader keeps, the plan has a problem, or only a warning if you {@linkplain ReassignmentRequest.Builder#allowDataLossOn allow the
-     * loss}.
+     * Plans from an observed cluster state, and checks whether the new replicas would keep the existing records. Each replica uses the
+     * retention settings and cleanup policy of its own broker, unless the topic overrides them. If a receiving broker would delete records
+     * that the leader keeps, the plan reports a blocking problem. If you {@linkplain ReassignmentRequest.Builder#allowDataLossOn allow the
+     * loss}, the plan has only a warning.
      *
      * @param state the cluster, with the configs of its brokers and topics
      * @param request what to plan

@@ -2,8 +2,8 @@
 package io.quorate.testkit.fault;
 
 /**
- * Selects the connections that a network fault affects, based on which side opened them. TCP needs acknowledgements, so a connection cannot
- * fail in one direction only. A one-way fault means that one side cannot connect to the other.
+ * Selects the connections that a network fault affects, based on which side opened them. The fault affects both directions of traffic on
+ * each selected connection, because TCP needs acknowledgements. A one-way cut therefore means that one side cannot connect to the other.
  */
 public enum Direction {
     /** Connections that the node opens to its peers. If they are cut, the node cannot fetch, but peers can still fetch from the node. */
