@@ -64,9 +64,9 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
-     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures. A
-     * compacted target topic should end up with the newest value of each key. If the copy cannot verify this, for example because a key
-     * occurs in several source partitions with the same timestamp, the list also has an entry for that risk.
+     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures. If
+     * the target topic is known to be compacted, the list also has an entry when the copy cannot determine the newest record of a key. This
+     * happens, for example, if a key occurs in several source partitions with the same timestamp. The target may then keep an older value.
      */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();

@@ -47,9 +47,9 @@ public interface Plan {
 
     /**
      * Checks that this plan matches an approved plan. The two plans must make the same changes from the same starting values, and this plan
-     * must have no new risk. The approved plan may list a change that could not be applied yet, because you had not accepted the change's
-     * risk, or because the affected consumer group was still active. Such a change and its risk count as approved, so the check passes if
-     * this plan applies the change, although the fingerprints then differ.
+     * must have no new risk. The approval also covers pending changes and their risks. A change is pending if the approved plan lists it
+     * but cannot apply it until you accept its risk, or until the affected consumer group stops. This plan may therefore apply a pending
+     * change and still pass the check, although the fingerprints of the two plans then differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
      * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than

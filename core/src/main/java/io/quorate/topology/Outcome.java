@@ -14,7 +14,7 @@ public record Outcome(Writes writes, DataSafety data, boolean quorumKept) {
     public enum Writes {
         /** Every partition accepts writes. */
         ACCEPTED,
-        /** Some partitions reject writes. Each has lost too many replicas, or needs a new leader and has no quorum to elect one. */
+        /** Some partitions reject writes, because too few replicas remain for min ISR, or because no quorum is left to elect leaders. */
         REFUSED
     }
 

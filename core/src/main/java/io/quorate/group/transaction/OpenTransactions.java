@@ -47,8 +47,9 @@ import org.apache.kafka.common.TopicPartition;
  * that {@code DESCRIBE} permission, the coordinators may hide a transaction. A transaction that is open in a partition but that no
  * coordinator lists is then reported as {@code UNKNOWN}, not as hanging.
  *
- * <p>If a missing ACL prevents a read, the result includes a {@link Gap} that describes the failed read. The gap is omitted only if
- * {@link Builder#openFor} is not set and record timestamps show that the open transactions are too recent to be reported anyway.
+ * <p>If a missing ACL prevents a read, the result includes a {@link Gap} that describes the failed read. There is one exception, which
+ * applies only if {@link Builder#openFor} is not set. The gap is omitted if record timestamps, which need only {@code DESCRIBE} on the
+ * topic, show that the open transactions are younger than {@link #LONGER_THAN_ALLOWED} and so would not be reported anyway.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */

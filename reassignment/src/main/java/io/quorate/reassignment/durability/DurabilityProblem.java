@@ -121,7 +121,7 @@ public sealed interface DurabilityProblem extends Finding {
     }
 
     /**
-     * A broker is dead, or a partition's replica list contains the id of a broker that is not registered.
+     * A partition has a replica on a broker that is offline or not registered.
      *
      * @param nodeId the broker's node id
      * @param replicas how many replicas it holds

@@ -10,6 +10,6 @@ import java.util.Optional;
  * @param nodeId the node
  * @param role its role
  * @param rack its rack, if it has one
- * @param from its release when the plan was made
+ * @param from the Kafka version that the node was running when the plan was made; may be unknown
  */
 public record NodeStep(int nodeId, NodeRole role, Optional<String> rack, DetectedVersion from) {}
