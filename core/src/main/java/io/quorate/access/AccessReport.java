@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * All differences between a cluster's ACLs, quotas and SCRAM users and those that you declared in an {@link AccessPolicy}. Each difference
- * is called a drift. If a drift requires action, the drift is a violation. The other drifts are only informational.
+ * All differences between a cluster and your {@link AccessPolicy}. The report covers ACLs, quotas and SCRAM users. Each difference is
+ * called a drift. If a drift requires action, the drift is a violation. The other drifts are only informational.
  *
- * @param state the observed state. If a planned step relies on a part of this state that has since changed, the step is not applied
+ * @param state the observed state, on which {@link #plan} is based. Quorate refuses a planned {@link AccessStep} if later changes to the
+ *     cluster make the step unsafe
  * @param drifts all drifts, including the informational ones
  */
 public record AccessReport(AccessState state, List<AccessDrift> drifts) {

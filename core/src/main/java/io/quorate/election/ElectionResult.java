@@ -73,8 +73,8 @@ public final class ElectionResult implements OperationResult {
     }
 
     /**
-     * {@return the elections that were refused, failed or could not be confirmed} An unclean election can reorder the replicas of a
-     * partition. If the original order was not restored, the list also includes that partition.
+     * {@return the elections that were refused, failed or could not be confirmed} Before an unclean election, Quorate moves the chosen
+     * replica to the front of the replica list if needed. A partition whose replica order is not restored afterwards is also a failure.
      */
     public List<Gap> failures() {
         return failures;

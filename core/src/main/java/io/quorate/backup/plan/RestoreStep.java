@@ -33,8 +33,8 @@ public sealed interface RestoreStep {
         /** The item differs from the backup, but the change is refused; the step includes a remedy. */
         REFUSED,
         /**
-         * The item cannot be restored to the target cluster, or its change was refused and you asked to skip it. The restore can still
-         * succeed.
+         * The item cannot be restored to the target cluster. A refused change also has this outcome if you skip the change with
+         * {@link RestoreOptions.Builder#skipIfRefused}. In both cases, the restore can still succeed.
          */
         NOT_POSSIBLE;
 

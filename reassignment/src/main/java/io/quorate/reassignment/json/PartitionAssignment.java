@@ -97,9 +97,9 @@ public final class PartitionAssignment {
      * Reads an assignment from a stream. The input is either plain JSON or the text that {@code kafka-reassign-partitions} prints when it
      * is run with {@code --generate} or {@code --execute}.
      *
-     * <p>If the input is the text that the tool printed, this method reads only the current assignment, and ignores any proposed
-     * assignment. If a proposal was ignored, a reassignment plan made from {@link #targets} includes a warning. If a proposal was ignored
-     * and the plan would change nothing, the plan is refused. To read both assignments, use {@link GeneratedAssignments}.
+     * <p>From the tool's output, this method reads only the current assignment. If the output also contains a proposed assignment, a
+     * reassignment plan made from {@link #targets} warns that the proposal was ignored. If that plan would change nothing, the plan is
+     * refused instead, because you probably meant to apply the proposal. To read both assignments, use {@link GeneratedAssignments}.
      *
      * @param in a stream in UTF-8, which is read to its end but not closed
      * @return the assignment

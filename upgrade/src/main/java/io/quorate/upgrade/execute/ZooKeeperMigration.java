@@ -170,8 +170,8 @@ public final class ZooKeeperMigration {
      * @param proceed called before each part, with the plan of that part. If it returns {@code false}, this method returns without running
      *     the part. The predicate is also called before a part is resumed. The plan of a resumed part may show that a node is down
      * @param timeout how long each run may take. Each part has two runs: one that restarts the nodes, and one that finalizes the part
-     * @return how each run ended, in order. The last outcome is {@link Outcome#FINISHED} unless that run was blocked. The list is empty if
-     *     an earlier call has reached the target
+     * @return how each run ended, in order. The last outcome is normally {@link Outcome#FINISHED}. If a run does not succeed, for example
+     *     because it is blocked, no further run starts. The list is empty if an earlier call has already completed all three parts
      * @throws IllegalArgumentException if the target is older than Kafka 4.0
      * @throws UpgradeRefusedException if the next part cannot start; that part changed nothing
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
