@@ -10,8 +10,8 @@ import io.quorate.topic.TopicPolicies;
  *
  * @param topics the declared topics
  * @param access the declared ACLs, quotas and users. Both {@code access} and {@code topics} can list {@linkplain io.quorate.topic.Ownership
- *     owned names}: the names and prefixes of the resources that the policy manages. If only {@code access} lists such names, the policy
- *     also manages the Kafka topics that match them
+ *     owned names}: the names and prefixes of the resources that the policy manages. If {@code topics} lists no owned names, the owned
+ *     names of {@code access} apply to topics too
  */
 public record ClusterPolicy(TopicPolicies topics, AccessPolicy access) {
     /**

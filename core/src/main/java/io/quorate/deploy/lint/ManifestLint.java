@@ -26,10 +26,11 @@ import java.util.OptionalInt;
  *       {@link LintReport#isClean()} then returns {@code false}.
  * </ol>
  *
- * <p>The services in a Compose file are grouped into clusters by the controllers or the ZooKeeper ensemble that they are configured to use,
- * so one file can contain several clusters. If one of these clusters has too few brokers for its configured replication factors or min ISR,
- * the linter assumes that the split is a mistake, unless each cluster has its own cluster id. It then checks all Kafka services in the file
- * as one cluster, and reports the resulting conflicts, such as different voter lists, as errors.
+ * <p>The linter splits the services of a Compose file into clusters by the controllers or the ZooKeeper ensemble that they use. Each
+ * cluster must include a controller or use ZooKeeper, and each KRaft node must list its voters. Unless each cluster has its own cluster id,
+ * each node must also set {@code offsets.topic.replication.factor}, and its cluster must have enough brokers for the configured replication
+ * factors and min ISR. If any of these conditions fails, the linter assumes that the split is a mistake. It then checks all Kafka services
+ * in the file as one cluster, and reports the resulting conflicts, such as different voter lists, as errors.
  *
  * <p>The linter reports a problem with ports or node placement only if the files prove the mistake. For example, {@link LintRule#K05}
  * reports a voter whose port is missing from its Kubernetes Service only if the Service is defined in the files and is not headless. If a

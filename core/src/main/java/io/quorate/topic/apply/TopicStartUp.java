@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A start-up check that compares an application's declared topics with the cluster. The check has finished or runs in the background.
+ * A handle to a start-up check that compares an application's declared topics with the cluster. By the time you get the handle, the check
+ * has finished, unless you chose {@link StartUpPolicy.ContinueAndRetry}, which runs the check in the background.
  *
  * <p>Thread-safe. Closing the check stops any retries in the background. Changes that were already made are not rolled back.
  */

@@ -171,8 +171,8 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Returns empty, because this class supports migration from ZooKeeper to KRaft. Before the migration, add the controllers with
-     * {@link TestCluster#placeNode}, so that their ports are known.
+     * Returns an empty {@code Optional}, which means that this class supports migration from ZooKeeper to KRaft. Before the migration, add
+     * the controllers with {@link TestCluster#placeNode}, so that their ports are known.
      */
     @Override
     public Optional<String> migrationObstacle() {

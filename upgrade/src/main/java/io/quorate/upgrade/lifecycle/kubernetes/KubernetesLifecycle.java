@@ -322,8 +322,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Waits until Kubernetes has started the pod. The wait also ends if the container starts and exits immediately. If the existing pod has
-     * crashed, or is not running and has an outdated template, this method first deletes the pod. The replacement pod starts without a
+     * Waits until Kubernetes has started the pod. The wait also ends if the container starts and exits immediately. This method first
+     * deletes a pod that is not running, but only if the pod has crashed or has an outdated template. The replacement pod starts without a
      * restart back-off and reads the current settings.
      */
     @Override
