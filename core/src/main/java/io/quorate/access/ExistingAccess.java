@@ -19,8 +19,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
  * Turns the ACLs, quotas and users of a cluster into an {@link AccessPolicy} that declares them. An {@link AccessRole} is the set of ACLs
- * for a typical use, such as reading topics. If ACLs form a role, the policy declares that role. It declares the other ACLs individually.
- * Applying the result to the same cluster changes nothing. {@code ClusterBackup.access()} provides the input, from a cluster or a file.
+ * for a typical use, such as reading topics. If a principal has all ACLs of a role, the policy declares that role in their place. The roles
+ * {@code STREAMS} and {@code CONNECT} are not detected. The remaining ACLs are declared individually. Applying the policy to the same
+ * cluster changes nothing. Get the input from {@code ClusterBackup.access()}. The backup can come from a cluster or a file.
  *
  * @param policy the observed ACLs, quotas and users, as a policy. {@link AccessPolicy#owned()} is empty, so the policy does not take
  *     control of any undeclared resources

@@ -122,9 +122,10 @@ public final class TopologyChange {
     }
 
     /**
-     * {@return the topology after the change} This is the declared topology, in which the remaining nodes keep their current racks and
-     * pods. Pass it to {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or {@code KubernetesManifests}. With a dynamic
-     * quorum, the generated files deliberately name no initial voters, so that a node with empty storage cannot bootstrap a second quorum.
+     * {@return the topology after the change} This is the declared topology, except that the remaining nodes keep their current pods. They
+     * also keep their current racks if you assigned racks with {@link ClusterTopologyBuilder#spreadOver}. Pass the result to
+     * {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or {@code KubernetesManifests}. With a dynamic quorum, the
+     * generated files deliberately name no initial voters, so that a node with empty storage cannot bootstrap a second quorum.
      */
     public ClusterTopology topology() {
         return topology;

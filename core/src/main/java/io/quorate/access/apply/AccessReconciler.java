@@ -60,13 +60,13 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The caller owns the {@code Admin} and closes it.
  *
  * <p>One operation can imply another: for example, {@code READ} implies {@code DESCRIBE}. A declared ALLOW ACL counts as present if an
- * existing ACL for the same principal, host and resource implies its operation. An undeclared ACL for {@code ALL} operations, or one that
- * covers the declared ACL through a wildcard, does not count, because whoever created it could remove it. The declared ACL is then still
- * created. An existing ALLOW ACL is not reported as undeclared if a declared ACL implies it.
+ * existing ACL for the same principal, host and resource implies its operation. However, the reconciler still creates a declared ACL that
+ * is covered only by an undeclared wildcard ACL or an undeclared ACL for {@code ALL} operations. Whoever created that broader ACL could
+ * remove it. An existing ALLOW ACL is not reported as undeclared if a declared ACL implies it.
  *
- * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. Creating the first ACL on a resource
- * that may be open therefore needs consent to {@code AVAILABILITY} for the ACL's principal. This also applies if someone deletes the
- * resource's ACLs after planning: without that consent, the step is then refused as stale.
+ * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. If the resource may be open, creating
+ * its first ACL needs an {@link AccessConsent} that names the ACL's principal and the risk {@code AVAILABILITY}. A planned ACL can also
+ * become the first one, if someone deletes the resource's ACLs after planning. Without the consent, its step is then refused as stale.
  *
  * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's
  * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips each ACL with a CIDR host. It also skips the steps that rely on

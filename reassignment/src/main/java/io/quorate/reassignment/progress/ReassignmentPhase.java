@@ -20,8 +20,8 @@ public enum ReassignmentPhase {
     /** The run rolls back its moves. */
     GOING_BACK,
     /**
-     * The run removes its replication throttle, and uncordons the brokers that it cordoned ({@code cordoned.log.dirs}) in order to empty
-     * them. If the run has completed, the emptied brokers stay cordoned instead.
+     * The run removes its replication throttle. It also uncordons the brokers that it cordoned ({@code cordoned.log.dirs}) in order to
+     * empty them. However, if the run completed successfully, the emptied brokers stay cordoned because they are about to be removed.
      */
     CLEANING_UP,
     /** The run has ended. */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param adding the receivers, each of which gets a new replica
  */
 public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<Integer> adding) {
-    /** Copies the sets, and removes the senders from the receivers. */
+    /** Copies the sets. A broker that is in both sets is kept only in {@code sources}. */
     public InFlightMove {
         sources = Set.copyOf(sources);
         Set<Integer> receivers = new TreeSet<>(adding);
