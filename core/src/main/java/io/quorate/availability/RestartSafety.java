@@ -21,10 +21,11 @@ import java.util.TreeSet;
  *
  * <p>For a stop to be safe, every partition with a replica on the nodes to be stopped must keep a leader and at least
  * {@code min.insync.replicas} in-sync replicas. A majority of the voters must stay caught up. If a voter is to be stopped and the quorum
- * has five or more voters, a majority plus one must stay caught up (for example, four of five). All other nodes must be running. No other
- * tool may hold a {@link io.quorate.cluster.Claim} (an expiring lock) on the cluster or on any node. The stop is unsafe if any of these
- * conditions could not be checked. If a set of running nodes is safe to stop, so is every subset. If the broker configs show that the
- * cluster uses ZooKeeper, no quorum is required; ZooKeeper itself is not checked.
+ * has five or more voters, a majority plus one must stay caught up (for example, four of five). The active controller must not be stopped
+ * together with another voter. All other nodes must be running. No other tool may hold a {@link io.quorate.cluster.Claim} (an expiring
+ * lock) on the cluster or on any node. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is
+ * safe to stop, so is every subset. If the broker configs show that the cluster uses ZooKeeper, the conditions on voters do not apply, and
+ * ZooKeeper itself is not checked.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
@@ -37,8 +38,8 @@ import java.util.TreeSet;
  * <ul>
  *   <li><b>Another broker is fenced</b>, or is more than 5 s behind in fetching the metadata log: the stop is unsafe, even if that broker
  *       shares no partition with the nodes to be stopped. A rolling restart usually applies the same change to each node, so it must halt
- *       at the first node that does not come back: the change may be bad. With {@code min.insync.replicas=1}, a check of the ISRs alone
- *       would let the restart take down further nodes. If a broker is down on purpose, pass it as {@code alreadyDown} to
+ *       at the first node that does not come back: the change may be bad. With {@code min.insync.replicas=1}, the ISRs could still be large
+ *       enough, so checking only the ISRs would not halt the restart. If a broker is down on purpose, pass it as {@code alreadyDown} to
  *       {@link #check(ClusterState, Set, Set, AvailabilityPolicy)}. If it is permanently lost, unregister it.
  *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Five voters are meant to tolerate
  *       two failures, and the restart would leave no margin. The lagging voter either catches up within seconds or needs attention.

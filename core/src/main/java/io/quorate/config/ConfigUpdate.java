@@ -55,8 +55,8 @@ public final class ConfigUpdate {
 
     /**
      * Sets a config that brokers do not describe, such as a plug-in's config. The key's spelling is not checked, and the value is treated
-     * as sensitive. With {@link #set}, any change to a config that Quorate does not recognize is reported as a risk. With this method, it
-     * is not. Risks of a config that Quorate does recognize are still reported, and you must accept them in {@link Configs#apply}.
+     * as sensitive. Unlike {@link #set}, this method does not cause a risk to be reported merely because Quorate does not recognize the
+     * config. Known risks are still reported, and you must accept them in {@link Configs#apply}.
      *
      * @param key the key
      * @param value the value

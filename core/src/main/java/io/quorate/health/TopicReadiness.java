@@ -47,7 +47,7 @@ public record TopicReadiness(Status status, String reason) {
      *   <li>If {@code min.insync.replicas} exceeds the number of replicas and the leader's Kafka release is unknown, the status is
      *       {@code UNKNOWN}, because a leader before Kafka 3.7 would reject {@code acks=all} writes. See
      *       {@link io.quorate.cluster.MinIsr#unknownCap}.
-     *   <li>If the Kafka service reports no replica lists, only leaders are checked.
+     *   <li>If the cluster does not report replicas, as on Azure Event Hubs, each partition must have a leader, but its ISR is not checked.
      * </ul>
      *
      * @param topics the topic names; if there are none, the result says only that the brokers respond

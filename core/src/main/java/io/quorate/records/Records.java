@@ -105,8 +105,8 @@ public final class Records {
      * by timestamp, and returns the last {@code count} records. It searches backwards, so the size of the topic does not matter, unless a
      * filter selects few records. Only the result and one fetch are kept in memory.
      *
-     * <p>A record may have an earlier timestamp than the records just before it in its partition. The merge treats such a record as if it
-     * had the latest timestamp of those preceding records. An out-of-order timestamp therefore does not exclude a recently written record.
+     * <p>Timestamps within a partition can be out of order. If a record has a lower timestamp than the records just before it, the merge
+     * uses their highest timestamp instead. A recently written record is therefore not left out because of an out-of-order timestamp.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -224,16 +224,17 @@ public final class Records {
      * and the heap allow, up to 512 KB. Without {@code DESCRIBE_CONFIGS} on the target, batches are at most 16 KB instead. Records without
      * a key go to one partition until a batch is full, and then to another.
      *
-     * <p>In a compacted target, the newest source record of each key, which may be a tombstone, replaces the key's value. If a key occurs
-     * in several source partitions, timestamps decide which record is newest. The copy skips a record if it has already read a newer one
-     * with the same key from another partition. So that you can copy a topic in parts, this comparison includes the records before the
-     * start offsets and in unselected partitions. Those records are read and filtered, but not copied.
+     * <p>In a compacted target, each key ends up with the value of its newest source record, which may be a tombstone. If a key occurs in
+     * several source partitions, timestamps decide which record is newest. The copy skips a record if it has already read a newer one with
+     * the same key from another partition. If you copy a topic in parts, an earlier call may already have copied a newer record. The copy
+     * therefore also reads the records before the start offsets and in unselected partitions. Those that pass the query's filters are
+     * compared, but not copied.
      *
      * <p>If the newest record of a key cannot be determined, the copy continues, but its result is not a success. This happens if
      * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It can also happen if there are too many
      * keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. Once that memory is full, further keys are not
-     * tracked. The newest record of an untracked key is known only if all of the key's records are in the source partition that the default
-     * partitioner would choose.
+     * tracked. Each record with an untracked key must then be in the source partition that the default partitioner would choose for that
+     * key, so that offsets show which record is newest. Otherwise, the result is not a success.
      *
      * <p>Without {@code DESCRIBE_CONFIGS} on the target, the copy cannot tell whether the target is compacted, and does not compare
      * records. This does not make the copy fail, but {@link CopyResult#describe()} notes that some keys may now have an outdated value.

@@ -4,8 +4,8 @@ package io.quorate.backup.cutover;
 import java.time.Instant;
 
 /**
- * Identifies a record by its timestamp and checksum, without keeping its contents. The offset cannot identify the record, because the same
- * record may have different offsets in two clusters.
+ * Identifies a record by its timestamp and checksum, without keeping its contents. The offset is ignored when records are matched across
+ * clusters, because the same record may have a different offset in each cluster.
  *
  * @param offset the record's offset
  * @param timestamp the record's timestamp; assigned by the broker if {@code message.timestamp.type=LogAppendTime}
