@@ -21,9 +21,9 @@ import java.util.Set;
  */
 public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int majority) {
     /**
-     * How far behind the leader a node may be and still count as caught up. The tolerance is 5 s. It has to exceed
-     * {@code controller.quorum.fetch.timeout.ms} (2 s by default), because the reported timestamps are already slightly old when they are
-     * read through {@code Admin}. A lower tolerance would cause false alarms.
+     * How far behind the quorum leader a node may be and still count as caught up: 5 s. Quorate compares the last caught-up timestamps of
+     * the leader and the node. Those timestamps are already slightly old when {@code Admin} returns them. To avoid false alarms, the
+     * tolerance therefore has to exceed {@code controller.quorum.fetch.timeout.ms} (2 s by default).
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * these cases, {@link #getCause()} has the exception type that {@code Admin} throws for the same problem. The type is the same even if
  * Quorate detected the problem before a broker did.
  *
- * <p>If a group is still active, the cause is a {@code GroupNotEmptyException}. If the caller has not accepted a risk of the change, the
- * cause is a {@link ConsentRequiredException}. If the planned changes are out of date, the cause is an {@link OutdatedPlanException}. If
- * there are several such failures, the first one is the cause. Rely only on the type of the cause. If Quorate refuses an operation for
- * another reason, the cause may be {@code null}.
+ * <p>If an operation is refused because a group is still active, the cause is a {@code GroupNotEmptyException}. If a change has a risk that
+ * the caller has not accepted, the cause is a {@link ConsentRequiredException}. If the planned changes are out of date, the cause is an
+ * {@link OutdatedPlanException}. If an operation has several failures, the first one determines the cause. Rely only on the type of the
+ * cause, not on its message. If Quorate refuses an operation for a reason not listed here, the cause may be {@code null}.
  */
 public abstract class KafkaOperationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -5,11 +5,11 @@ package io.quorate.health.group;
  * Whether a consumer group keeps up, judged by consecutive polls of the health monitor. The status needs no lag threshold, which would
  * differ for every group.
  *
- * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. Once the monitor has seen a group
- * commit while it has no members, it reports that group as stopped or stalled only when the next commit is overdue. After the first such
- * commit, the next one is overdue after 30 polls. After later commits, it is overdue after twice the longest observed interval between
- * commits, but at least 10 polls. Only polls at which the group has lag are counted. To the monitor, an offset reset that moves the offsets
- * forward looks like such a commit, so a reset can also delay these two statuses.
+ * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. If the monitor has seen a group
+ * without members commit, it waits for the next commit before it reports {@link #STOPPED} or {@link #STALLED}. After the first commit, the
+ * monitor waits 30 polls. After later commits, it waits twice the longest observed interval between commits, but at least 10 polls. A
+ * commit that comes after more than 360 polls counts as a first commit again. Only polls at which the group has lag are counted. Resetting
+ * the offsets forward looks like a commit to the monitor, so a reset can also delay these two statuses.
  */
 public enum GroupStatus {
     /** The group has no lag, or its lag is decreasing. */
@@ -19,8 +19,8 @@ public enum GroupStatus {
     /** The group has members, but its committed offset is not advancing on a partition with lag. */
     STALLED,
     /**
-     * The group has lag and no members. If the monitor has seen the group commit while it had no members, the group gets this status only
-     * when its next commit is overdue.
+     * The group has lag and no members. If the monitor has seen the group commit while it had no members, the monitor first waits for the
+     * next commit, as the class description explains.
      */
     STOPPED,
     /** The group's committed offset moved backwards, and the group has not caught up since. */

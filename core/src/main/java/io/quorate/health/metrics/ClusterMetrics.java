@@ -188,10 +188,10 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many groups have series of their own. The default is 500. If there are more groups, the groups that the monitor has seen
-         * active in the last 24 hours get series first. A group is active while it has members or is consuming, so a group that stopped
-         * before the monitor started ranks below all running groups. Ties are broken first in favor of groups that are stalled, stopped or
-         * rewound, then by the most recent activity, and then by the largest lag.
+         * Sets how many groups have their own series. The default is 500. If there are more groups, priority goes to those that the monitor
+         * has seen active (with members, or consuming) in the last 24 hours. A group that stopped before the monitor started was never seen
+         * active, so it ranks below all running groups. Ties are broken first in favor of groups that are stalled, stopped or rewound, then
+         * by the most recent activity, and then by the largest lag.
          *
          * @param groups the maximum number of groups; must not be negative
          * @return this builder

@@ -177,8 +177,8 @@ public final class ReassignmentRequest {
     }
 
     /**
-     * Checks whether a topic listing might be missing topics that this request covers. The listing is always sufficient for a goal that
-     * names its topics.
+     * Checks whether topics that this request needs might be hidden from the principal, and so be missing from the cluster's topic listing.
+     * If the goal names its topics explicitly, the result is always empty.
      *
      * @param visibility whether the listing omits topics that the principal may not describe
      * @return the reason why topics may be missing, and the remedy; empty if the listing suffices
@@ -344,10 +344,10 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Lets these brokers receive replicas and leadership even if they would delete records that the current leader keeps. That can
-         * happen because a replica uses its own broker's retention settings and cleanup policy, unless the topic overrides them. By
-         * default, a plan that would lose records is refused. If the loss is on one of these brokers, the plan only has a warning. This
-         * setting is stored with the plan.
+         * Lets these brokers receive replicas and leadership even if they would delete records that the current leader keeps. Records can
+         * be lost because a replica uses its own broker's retention settings and cleanup policy, unless the topic overrides them. By
+         * default, a plan that would lose records is refused. A loss on one of these brokers causes only a warning. This setting is stored
+         * with the plan.
          *
          * @param brokers their node ids
          * @return this builder

@@ -186,8 +186,8 @@ public final class Faults implements AutoCloseable {
      *
      * @param target the node
      * @param offset the amount to shift by; negative for the past
-     * @return the fault; closing it resets the clock. If the reset would move the clock backwards, the node is killed and restarted
-     *     instead, because Kafka may otherwise be unable to connect until the clock has caught up
+     * @return the fault; closing it resets the clock. If the clock was shifted forward, closing kills and restarts the node instead.
+     *     Setting the clock back could keep the node from opening connections until the clock reaches its previous time again
      */
     public Fault shiftClock(Target target, Duration offset) {
         int nodeId = running(target);
@@ -204,7 +204,7 @@ public final class Faults implements AutoCloseable {
      *
      * @param target the node
      * @return the fault; closing it restores the replica order and the preferred leaders
-     * @throws FaultException if no other replica could lead
+     * @throws FaultException if the node leads no partition that has another in-sync replica
      */
     public Fault moveLeaders(Target target) {
         return added(MovedLeaders.awayFrom(running(target), cluster.admin(), open::remove));
