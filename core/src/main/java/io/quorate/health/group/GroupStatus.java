@@ -5,11 +5,11 @@ package io.quorate.health.group;
  * Whether a consumer group keeps up, judged by consecutive polls of the health monitor. The status needs no lag threshold, which would
  * differ for every group.
  *
- * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. If the monitor has seen a group
- * without members commit, it waits for the next commit before it reports {@link #STOPPED} or {@link #STALLED}. After the first commit, the
- * monitor waits 30 polls. After later commits, it waits twice the longest observed interval between commits, but at least 10 polls. A
- * commit that comes after more than 360 polls counts as a first commit again. Only polls at which the group has lag are counted. Resetting
- * the offsets forward looks like a commit to the monitor, so a reset can also delay these two statuses.
+ * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. If a group commits while it has
+ * no members, the monitor waits for the next commit before it reports {@link #STOPPED} or {@link #STALLED}. After the first commit that it
+ * sees, the monitor waits up to 30 polls. After later commits, the limit is twice the longest observed interval between commits, but at
+ * least 10 polls. A commit after more than 360 polls counts as a first commit again. Only polls at which the group has lag are counted.
+ * Resetting the offsets forward looks like a commit to the monitor, so a reset can also delay these two statuses.
  */
 public enum GroupStatus {
     /** The group has no lag, or its lag is decreasing. */

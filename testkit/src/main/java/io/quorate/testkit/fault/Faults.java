@@ -186,8 +186,8 @@ public final class Faults implements AutoCloseable {
      *
      * @param target the node
      * @param offset the amount to shift by; negative for the past
-     * @return the fault; closing it resets the clock. If the clock was shifted forward, closing kills and restarts the node instead.
-     *     Setting the clock back could keep the node from opening connections until the clock reaches its previous time again
+     * @return the fault. If the offset is negative, closing the fault resets the clock. Otherwise, closing kills and restarts the node,
+     *     because setting the clock back could keep the node from opening connections until the clock reaches its previous time again
      */
     public Fault shiftClock(Target target, Duration offset) {
         int nodeId = running(target);
