@@ -53,9 +53,8 @@ public record ClusterBackup(
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
     /**
-     * The kinds of data that a backup omits. Each backup file repeats this list. The last entry names share groups and Streams groups,
-     * although Quorate can back up both types. If a backup contains a group of either type, both types are removed from that entry in the
-     * file.
+     * The kinds of data that a backup omits. Each backup file repeats this list. Share groups and Streams groups are listed here, but
+     * Quorate can back them up. If a backup contains a group of either type, the list in its file mentions neither type.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",

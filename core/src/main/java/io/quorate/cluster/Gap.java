@@ -36,8 +36,8 @@ public record Gap(String subject, Kind kind, String cause) {
     private static final String NEEDS_CLIENT = "needs kafka-clients ";
 
     /**
-     * Creates a gap. If Quorate later throws an exception because of this gap, the cause of that exception has the type of the error that
-     * Kafka returned. If Kafka returned no error, the type is {@code AuthorizationException} for a {@code DENIED} gap, and
+     * Creates a gap. If this gap later makes Quorate throw an exception, the exception's cause has the same class as the Kafka error behind
+     * the gap. If the gap did not come from a Kafka error, the class is {@code AuthorizationException} for a {@code DENIED} gap, and
      * {@code TimeoutException} for an {@code UNREACHABLE} gap.
      */
     public Gap {

@@ -92,9 +92,9 @@ public final class GroupChanges {
      * future or an offset outside the log. However, {@link ResetTarget.Current} and {@link ResetTarget.Offsets} may name an offset outside
      * the log if the group has already committed that offset. The plan then keeps the offset, and says so in a note.
      *
-     * <p>The plan counts how many offsets the group will skip or read again. For a partition without a committed offset, it counts from the
-     * log start offset. For a share group, it counts as if all records acknowledged beyond the group's start offset directly followed that
-     * offset, because Kafka reports only how many there are.
+     * <p>The plan counts how many offsets the group will skip or read again. For a partition without a committed offset, the count begins
+     * at the log start offset. A share group can acknowledge records out of order, and Kafka reports only how many records after the
+     * group's start offset are acknowledged. The count therefore begins at the group's start offset plus that number.
      *
      * <p>If the principal has {@code DESCRIBE} on the cluster, this method checks whether a DENY ACL hides any topics from the principal.
      * The group's offsets in hidden topics are not reset, and the plan includes a note about those topics. If the cluster has such an ACL

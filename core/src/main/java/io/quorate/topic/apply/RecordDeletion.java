@@ -77,8 +77,8 @@ public final class RecordDeletion {
     }
 
     /**
-     * {@return a copy that checks the result of a timestamp lookup by reading the record before the returned offset} Instances from
-     * {@code Quorate.connect} already make this check.
+     * {@return a copy that fetches records to detect those without a timestamp} See {@link #plan(String, Instant)} for how this check
+     * works. Instances from {@code Quorate.connect} already make the check.
      * @param records the records API of the same cluster
      */
     public RecordDeletion checkWith(Records records) {
