@@ -2,8 +2,8 @@
 package io.quorate.client;
 
 /**
- * Provides consumer settings for common use cases. You choose where a group without committed offsets starts. If the brokers support the
- * new consumer protocol and you call {@link ClientConfig.Builder#cluster}, the group uses that protocol.
+ * Provides consumer settings for common use cases. Every preset requires you to choose the {@code auto.offset.reset} policy. If the brokers
+ * support the new consumer protocol and you call {@link ClientConfig.Builder#cluster}, the group uses that protocol.
  *
  * <pre>{@code
  * ClientConfig billing = ConsumerPreset.zeroLoss("k1:9092", "billing-1", "billing", OffsetReset.earliest())

@@ -86,7 +86,7 @@ public sealed interface LogDirFinding extends HealthFinding {
      * in that log dir. This other data includes indexes, the metadata log, and other log dirs on the same volume. It also includes replicas
      * that are being deleted, and replicas that are being copied from another log dir.
      *
-     * <p>These details are missing if you construct the finding from your own list of log dirs. {@code equals} ignores the details.
+     * <p>The details about the fullest log dir are missing if you construct the finding from your own list. {@code equals} ignores them.
      *
      * @param logDirs the affected log dirs, the fullest first
      * @param severity critical if one of them is almost full

@@ -45,16 +45,17 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  * }</pre>
  *
  * <p>Reading needs {@code DESCRIBE} on the cluster, and changes need {@code ALTER}. A risky change needs your consent, which you pass as an
- * {@link AccessConsent} or a {@link Risk}. Without {@code DESCRIBE_CONFIGS} on the cluster, Quorate cannot read the broker configs that
- * rule out some risks, so more changes need consent. Password operations need Kafka 2.7 or later, or 3.5 or later in KRaft mode.
+ * {@link AccessConsent} or a {@link Risk}. Quorate reads the broker configs to check whether certain risks apply. Without
+ * {@code DESCRIBE_CONFIGS} on the cluster, Quorate assumes that those risks apply, so more changes need consent. Password operations need
+ * Kafka 2.7 or later, or 3.5 or later in KRaft mode.
  *
  * <p>Every method that calls the cluster throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted.
  * Methods that plan or apply ACLs throw {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
  *
  * <p>If an existing DENY entirely overrides a new ALLOW, the ALLOW is still created, but the result is a failure.
  *
- * <p>A password that ends with a line break is refused. Any other password is stored, even if no listener has the password's SCRAM
- * mechanism enabled. Passwords never appear in results or logs.
+ * <p>A password must not be empty or end with a line break. You can set a password even if no listener has its SCRAM mechanism enabled.
+ * Passwords never appear in results or logs.
  */
 public final class AccessOperations {
     private final AdminCalls calls;

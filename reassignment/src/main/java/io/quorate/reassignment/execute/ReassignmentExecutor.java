@@ -85,9 +85,9 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>After changing a throttle rate or {@code cordoned.log.dirs}, a run waits up to 10 s for the broker to report the new value. If the
  * wait times out, the run continues and adds a warning to {@link ReassignmentResult#facts()}. In that case, check that the broker reports
- * the new value before you start another run. Each run saves the reported value before it changes a config, and restores the saved value at
- * the end, so the next run could otherwise restore an outdated value. {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning
- * about such a timeout, but do not add it to their results.
+ * the new value before you start another run. If the broker still reports the old value, the next run could save that value as the original
+ * setting, and restore it when that run ends. {@link DurabilityExecutor} and {@code ThrottleJanitor} log a warning about such a timeout,
+ * but do not add it to their results.
  *
  * <p>Kafka loses the leader epochs when the leader replica of an empty partition moves to another log dir (KAFKA-15608), so followers
  * cannot fetch until the next record is written. As a workaround, a run hands the leadership to a follower and back. This handover is

@@ -106,8 +106,8 @@ public final class JournalState implements Consumer<JournalRecord> {
     }
 
     /**
-     * {@return whether the run is {@linkplain #isResumable() resumable} and its last attempt did not finish} An attempt begins each time
-     * that a process starts or resumes the run. If the result is true, the executor's {@code resume()} can continue the run.
+     * {@return whether the run is {@linkplain #isResumable() resumable} and its last attempt did not finish} Each start or resumption of
+     * the run is one attempt. If this method returns true, the executor's {@code resume()} can continue the run.
      */
     public boolean isInterrupted() {
         return isResumable() && !incomplete;
