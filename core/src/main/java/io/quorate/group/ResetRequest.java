@@ -207,8 +207,8 @@ public final class ResetRequest {
 
         /**
          * Sets how the reset handles a target that is out of range. An offset is out of range if it is outside the log. A time is out of
-         * range if it is in the future. A time after the last record of every selected partition resolves to the log end offsets, and is
-         * out of range if the group would then skip unread records. The default is {@link OutOfRange#REFUSE}.
+         * range if it is in the future. A past time resolves to the log end offsets if no selected partition has a record at or after that
+         * time. In that case, the time is out of range if the group would skip unread records. The default is {@link OutOfRange#REFUSE}.
          *
          * @param what whether to refuse the reset or to clamp the target
          * @return this builder
@@ -230,9 +230,9 @@ public final class ResetRequest {
         }
 
         /**
-         * Allows the targets {@code Offset}, {@code Offsets} and {@code Shift} in partitions whose leader is offline or cannot report its
-         * log end offset. The target offset cannot be checked against the log in those partitions. If the offset turns out to be outside
-         * the log, {@code auto.offset.reset} decides where the group resumes.
+         * Allows a reset to an {@code Offset}, {@code Offsets} or {@code Shift} target even if a partition's leader is offline or cannot
+         * report its log end offset. The target offset cannot be checked against that partition's log. If the offset turns out to be
+         * outside the log, {@code auto.offset.reset} decides where the group resumes.
          *
          * @return this builder
          */

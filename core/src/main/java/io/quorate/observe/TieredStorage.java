@@ -101,7 +101,7 @@ public final class TieredStorage {
     }
 
     /**
-     * Like {@link #observe()}, for a cluster that you have just read. Sends no request if the cluster has no tiered topic.
+     * Like {@link #observe()}, but uses a cluster state that you have just observed. Sends no request if the cluster has no tiered topic.
      *
      * @param cluster the cluster, with its topics and their configs
      * @return the partitions, sorted, with a {@link Gap} for each failed read

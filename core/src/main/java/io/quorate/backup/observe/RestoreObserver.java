@@ -60,7 +60,7 @@ public final class RestoreObserver {
         return new RestoreObserver(new AdminCalls(admin, callTimeout), time, false);
     }
 
-    /** {@return an observer that treats the topic list as complete if Quorate cannot verify that all topics are visible} */
+    /** {@return an observer that assumes that the principal may describe every topic, unless Quorate detects that ACLs hide topics} */
     public RestoreObserver assumeAllTopicsVisible() {
         return new RestoreObserver(calls, time, true);
     }

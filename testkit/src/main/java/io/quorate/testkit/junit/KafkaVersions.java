@@ -21,9 +21,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * void readsWhatItWrote(TestCluster cluster, @KafkaTopic String orders) { ... }
  * }</pre>
  *
- * <p>Other cluster settings come from the nearest {@link KafkaTest}, or are its defaults if there is none. If that {@code KafkaTest} is on
- * a class, the tests of the class share one cluster per release until the last test ends. If it is on the method, each invocation gets its
- * own cluster. Without a {@code KafkaTest}, the position of {@code KafkaVersions} decides in the same way.
+ * <p>Other cluster settings come from the nearest {@link KafkaTest}. If that {@code KafkaTest} is on a class, the tests of the class share
+ * one cluster per release until the last test ends. If it is on the method, each invocation gets its own cluster. If there is no
+ * {@code KafkaTest}, the default settings apply, and tests share a cluster only if {@code KafkaVersions} is on a class.
  *
  * <p>A method or nested class cannot declare releases if its enclosing class already does. This annotation can be used as a meta-annotation
  * to define a team's standard releases.

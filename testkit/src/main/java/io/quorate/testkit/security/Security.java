@@ -72,8 +72,8 @@ public final class Security {
     }
 
     /**
-     * Returns a copy with Kafka's standard authorizer enabled. Every principal except the super user then needs an ACL for each
-     * operation. The cluster's own clients connect as the super user.
+     * Returns a copy with Kafka's standard authorizer enabled. Every principal except the super user then needs an ACL for each operation.
+     * {@code TestCluster.admin()} and clients that use {@code TestCluster.clientConfig()} connect as the super user.
      *
      * @return a copy that sets {@code authorizer.class.name}
      * @throws IllegalStateException if clients are not authenticated, because ACLs could not then tell them apart

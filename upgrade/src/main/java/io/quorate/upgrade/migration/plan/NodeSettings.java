@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The static settings that a broker reports. For a secret, the broker reports only that a value is set.
+ * The settings that a broker reports. For a secret, the broker reports only that a value is set.
  *
- * @param values effective values by key, without secrets. Cluster-wide dynamic values are ignored for the settings that a migration to
- *     KRaft copies into the new controllers' properties files, such as {@code num.partitions}. The map has the static or default value
- *     instead, because a copied dynamic value would stay in effect after the dynamic config is deleted
+ * @param values effective values by key, without secrets. A migration to KRaft copies some settings, such as {@code num.partitions}, into
+ *     the new controllers' properties files. For those settings, the map has the static or default value instead of a cluster-wide dynamic
+ *     value. A dynamic value that was copied into a file would stay in effect after the dynamic config is deleted
  * @param inFile the keys in the broker's properties file, including those of secrets
  */
 public record NodeSettings(Map<String, String> values, Set<String> inFile) {
