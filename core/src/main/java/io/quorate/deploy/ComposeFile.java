@@ -38,8 +38,8 @@ public final class ComposeFile {
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
      * @return the files
-     * @throws IllegalArgumentException if the topology uses ZooKeeper, or if the settings or address of a running node show that the node
-     *     was not started from a generated Compose file. The new file could give such a node an empty volume
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, or has an existing node whose settings or address show that it was
+     *     not started from a generated Compose file. Starting that node from the new file could give it an empty volume
      */
     public static List<RenderedFile> of(ClusterTopology topology) {
         return of(topology, Images.OFFICIAL);

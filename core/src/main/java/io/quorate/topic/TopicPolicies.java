@@ -115,9 +115,9 @@ public final class TopicPolicies {
 
     /**
      * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, validation checks the rules
-     * of every merged declaration, but this method returns only one set of rules. It returns those of the first declaration that has rules
-     * and owns either no names or all of the merged names. If there is no such declaration, the result has no rules. Only the returned
-     * rules are written to a policy file.
+     * of every declaration, but this method returns the rules of only one: the first eligible declaration that has rules. A declaration is
+     * eligible if it owns no names, or if it is the only declaration that owns names. If no eligible declaration has rules, the result is
+     * empty. Only the returned rules are written to a policy file.
      */
     public TopicRules rules() {
         return scopes.stream()
@@ -213,8 +213,8 @@ public final class TopicPolicies {
 
     /**
      * Returns a copy whose rules apply only to topics that are declared by name, match a pattern, or match an owned name or prefix.
-     * Validation then skips all other topics, such as those of other teams. A rule that those topics break would not be
-     * {@linkplain #isHarmful harmful} anyway. This restriction is not written to a policy file, and is lost in a {@link #merge}.
+     * Validation then skips all other topics, such as those of other teams. Even without this restriction, a rule violation in those topics
+     * is never {@linkplain #isHarmful harmful}. The restriction is not written to a policy file, and is lost in a {@link #merge}.
      *
      * @return the restricted copy. {@code TopicReconciler.require} applies this restriction automatically
      */

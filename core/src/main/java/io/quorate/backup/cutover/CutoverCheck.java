@@ -19,11 +19,11 @@ import java.util.regex.Pattern;
  * both clusters with {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that it needs
  * could not be read.
  *
- * <p>Offsets differ between the clusters, so the check compares a group's two positions by the timestamp of the record that the group reads
- * next. On the mirror, that record must not be newer than on the source, and may be older by at most {@link Builder#repeatBudget}. The
- * check assumes that timestamps within a partition never go backwards by more than that duration. The group must also have at least as many
- * records left to read on the mirror as on the source. Records cannot be counted in a compacted or transactional topic, so the check can
- * miss skipped records there if timestamps are equal or out of order. Immutable and thread-safe.
+ * <p>Offsets differ between the clusters, so the check compares the timestamps of the records that a group would read next on each cluster.
+ * The mirror's record must not be newer than the source's record, and may be older by at most {@link Builder#repeatBudget}. The check
+ * assumes that timestamps within a partition never go backwards by more than that duration. The group must also have at least as many
+ * records left to read on the mirror as on the source. In a compacted or transactional topic, records cannot be counted. If such a topic
+ * has equal or out-of-order timestamps, the check may not notice that a group would skip records. Immutable and thread-safe.
  */
 public final class CutoverCheck {
     /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */

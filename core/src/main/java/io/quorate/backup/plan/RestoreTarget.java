@@ -16,8 +16,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param state the target's brokers and topics, with the effective value of each topic config that the backup contains
  * @param cluster a current backup of the target
  * @param logs the offset ranges of the partitions in which the backup's groups have committed offsets
- * @param byTime the first offset at or after each record timestamp in the backup, or -1 if all records are older. The map is filled only if
- *     offsets are restored by timestamp
+ * @param byTime the target's offset for each timestamp that the backup stores with a committed offset. The value is the offset of the first
+ *     record at or after that time, or -1 if all records are older. The map is filled only if offsets are restored by timestamp
  */
 public record RestoreTarget(
         ClusterState state,

@@ -239,10 +239,10 @@ public final class RollingUpgradeCoordinator {
 
         /**
          * Sets how long a restarted node may go without progress in its log recovery or catch-up. The default is 10 min. After that, the
-         * run ends as {@code BLOCKED}. If the node received a config change that you requested and can be stopped safely, the run first
-         * tries to restore the node's previous release and settings. Otherwise, the node keeps the new ones. Time during which the
-         * cluster's state cannot be read does not count against the node, but has a separate limit of the same length. If that limit is
-         * reached, the run also ends as {@code BLOCKED}, and the node always keeps its new release and settings.
+         * run ends as {@code BLOCKED}. The run first tries to restore the node's previous release and settings, but only if you requested a
+         * config change for the node and stopping the node is safe. Otherwise, the node keeps the new ones. Time during which the cluster's
+         * state cannot be read is counted separately, against a limit of the same length. If that second limit is reached, the run also
+         * ends as {@code BLOCKED}, and the node always keeps its new release and settings.
          *
          * @param value a positive duration
          * @return this builder

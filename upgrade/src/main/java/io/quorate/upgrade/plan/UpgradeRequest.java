@@ -212,8 +212,7 @@ public final class UpgradeRequest {
 
         /**
          * Sets the exact release that every node runs now. A rollback needs the patch number, which Kafka does not report. The default is
-         * the release that the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} reports. That object stops, updates and starts the
-         * nodes.
+         * the release reported by the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, which stops, updates and starts the nodes.
          *
          * @param value the release
          * @return this builder
