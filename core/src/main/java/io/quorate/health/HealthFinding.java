@@ -27,7 +27,7 @@ public sealed interface HealthFinding extends Finding
     /** {@return the severity} */
     HealthSeverity severity();
 
-    /** {@return the best status that a cluster with this finding can have} */
+    /** {@return the cluster status that this finding implies} The cluster's overall status is the worst status of all its findings. */
     default HealthStatus status() {
         return switch (severity()) {
             case INFO -> HealthStatus.HEALTHY;

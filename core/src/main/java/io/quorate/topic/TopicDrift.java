@@ -28,7 +28,7 @@ public sealed interface TopicDrift extends Finding {
     /** {@return the topic} */
     String topic();
 
-    /** {@return the risk of fixing only this drift} A plan also considers the topic's other changes, and names every risk. */
+    /** {@return the risk of fixing only this drift} A {@link TopicChanges} plan names every risk of the topic's combined changes. */
     Risk risk();
 
     /** {@return the expected and the observed state, as a sentence without a full stop} */
@@ -106,8 +106,8 @@ public sealed interface TopicDrift extends Finding {
      * Part of a topic's state could not be read, so the topic could not be verified.
      *
      * @param topic the topic name
-     * @param gap what could not be read and why; the gap distinguishes a denied request from an unreachable cluster, and neither means that
-     *     the topic is absent
+     * @param gap what could not be read and why, for example because the request was denied or the cluster was unreachable. A gap does not
+     *     mean that the topic is absent
      */
     record NotReadable(String topic, Gap gap) implements TopicDrift {
         @Override

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  * topics with their declarations. Differences that {@linkplain TopicPolicies#isHarmful would harm the application} are violations; the
  * others are warnings. Immutable.
  *
- * <p>The check can fail after you roll the application back. For example, if the newer version shortened a topic's retention, the topic now
- * retains less than the older version declares. Use {@link TopicPolicies#failingIfUnsafe()} to tolerate such a difference.
+ * <p>The check can fail after you roll the application back. For example, if the newer version shortened a topic's retention, the retention
+ * is now shorter than the older version declares. Use {@link TopicPolicies#failingIfUnsafe()} to make this difference only a warning.
  */
 public final class StartUpResult implements OperationResult {
 
@@ -68,7 +68,7 @@ public final class StartUpResult implements OperationResult {
     /**
      * Re-evaluates the same differences, using a custom rule to decide which of them are violations.
      *
-     * @param fails selects the violations among the current violations and warnings; {@code drift -> true} selects them all
+     * @param fails tests each current violation and warning; {@code true} makes it a violation, and {@code false} makes it a warning
      * @return the new start-up result
      */
     public StartUpResult failingOn(Predicate<TopicDrift> fails) {

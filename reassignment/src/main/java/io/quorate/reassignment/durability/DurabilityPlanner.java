@@ -90,8 +90,8 @@ public final class DurabilityPlanner {
 
     /**
      * Plans the steps. Changes nothing. A topic without its own retention or cleanup settings inherits each broker's defaults, so a broker
-     * that receives a replica might delete records that the leader keeps. {@code state} does not show whether such records exist, so this
-     * method only adds a note about the risk, and does not refuse the plan. Quorate checks the records before it starts the plan.
+     * that receives a replica might delete records that the leader keeps. {@code state} does not show whether any records are at risk, so
+     * this method only adds a note to the plan, and does not refuse the plan. Quorate checks the records before it starts the plan.
      *
      * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
      * @return the plan, which has problems if it cannot be run

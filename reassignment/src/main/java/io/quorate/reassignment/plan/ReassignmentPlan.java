@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plan of the replica moves that achieve the goal of a {@link ReassignmentRequest}. The plan includes the reason for each move, and a
- * {@linkplain #bound() lower bound} on the replicas and bytes to move. If another plan obeys the same constraints and balances the brokers
- * as evenly, that plan cannot move less than the bound. If the goal cannot be reached, the plan lists the problems instead.
+ * {@linkplain #bound() lower bound} on the replicas and bytes to move. The bound applies to every plan that obeys the same constraints and
+ * balances the brokers as evenly as this plan does. If the goal cannot be reached, the plan lists the problems instead of moves.
  *
  * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
  */

@@ -57,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The placeholder <code>${quorate.instance}</code> resolves to 1 in the first instance of the application. It resolves to 2 in a
  * {@linkplain DeliveryCheck#allowSecondInstance second instance}, even after that instance is restarted.
  *
- * <p>The check lowers the connection timeout of Spring Boot's database connection pool from 30 s to 1 s, so that calls fail while the
- * database is down.
+ * <p>The check lowers the connection timeout of Spring Boot's database connection pool from 30 s to 1 s, so that the application's
+ * database calls fail quickly while the database is down.
  */
 public final class TestApplication {
     /** Of plain clients, Quarkus and Micronaut. */
@@ -87,8 +87,8 @@ public final class TestApplication {
     }
 
     /**
-     * Describes an application on the test's class path. That class path includes test classes and resources. Modules are put on the
-     * class path too.
+     * Describes an application on the test's class path. That class path includes test classes and resources. If the test runs on the
+     * module path, its Java modules are added to the application's class path.
      *
      * <p>In Kotlin, {@code ShopApplication::class.java} also finds a top-level {@code main} in {@code ShopApplication.kt}. For a
      * {@code main} in another file, such as {@code Main.kt}, pass {@code Class.forName("shop.MainKt")}.

@@ -13,9 +13,9 @@ import java.util.TreeSet;
  * Selects the next nodes to stop, using fresh metadata before every stop. This type is internal; it is public only because another Quorate
  * package uses it.
  *
- * <p>The selection starts from the planned {@linkplain Wave waves}, which are groups of nodes that restart together. The node roles
- * (controller, combined, broker) always restart in the planned order. If a whole wave cannot be stopped safely, a safe subset of its nodes
- * is selected. Within a role, nodes that are already down restart first, and the active controller restarts last.
+ * <p>The selection starts from the planned {@linkplain Wave waves}, which are groups of nodes that restart together. If a whole wave cannot
+ * be stopped safely, a safe subset of its nodes is selected. The planned order of the roles (controller, combined, broker) never changes.
+ * Among the nodes of one role, those that are already down restart first, and the active controller restarts last.
  *
  * @param wave the nodes to stop now, or empty if there are none left or none may be stopped
  * @param verdict the reasons why no node may be stopped. The verdict contains no reasons if a wave was selected or no nodes are left

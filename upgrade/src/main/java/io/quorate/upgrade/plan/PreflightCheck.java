@@ -32,7 +32,7 @@ public enum PreflightCheck {
     REASSIGNMENTS,
     /** Every voter is running and caught up, and the quorum can survive the loss of a voter. */
     QUORUM,
-    /** If the plan enables eligible leader replicas (ELR), the effective {@code min.insync.replicas} must stay the same. */
+    /** If the plan enables eligible leader replicas (ELR), {@code min.insync.replicas} is set cluster-wide, so ELR cannot change it. */
     ELR,
     /** The target release can start with the configs of the nodes. */
     CONFIGS,
@@ -44,7 +44,7 @@ public enum PreflightCheck {
     GROUPS,
     /** No client uses a protocol version that the target release has removed. */
     CLIENTS,
-    /** No partition can be led by a replica that is out of sync. */
+    /** No topic has {@code unclean.leader.election.enable=true}, which lets an out-of-sync replica become the leader. */
     UNCLEAN_ELECTION,
     /**
      * Controlled shutdown is enabled. The check also reports a high {@code replica.fetch.backoff.ms}, which can delay producers when
