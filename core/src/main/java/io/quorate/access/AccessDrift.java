@@ -57,8 +57,8 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         /** A declared quota is not set, and some clients are currently unlimited or have a higher limit than the declared one. */
         MISSING_LOWER_LIMIT(Risk.AVAILABILITY),
         /**
-         * An owned entity has an undeclared quota, and removing it would give some clients a tighter quota. The removal needs
-         * {@linkplain AccessConsent consent} to both {@link Risk#UNKNOWN_OWNER} and {@link Risk#AVAILABILITY}.
+         * An owned entity has an undeclared quota. Without that quota, some clients would fall back to a tighter one. Removing the quota
+         * needs {@linkplain AccessConsent consent} to both {@link Risk#UNKNOWN_OWNER} and {@link Risk#AVAILABILITY}.
          */
         UNDECLARED_HIGHER_LIMIT(Risk.UNKNOWN_OWNER),
         /** Brokers would reject a declared quota. */

@@ -34,9 +34,9 @@ public record TieredPartition(TopicPartition partition, Offsets offsets, Optiona
      * records of equal size.
      *
      * @param bytes the bytes not yet uploaded, including the active segment
-     * @param overdueBytes how many bytes of the backlog are past local retention, and stay on disk only because they have not been
-     *     uploaded. Bytes past the size limit always count. Bytes past the time limit count only if {@link TieredPartition#isBehind()} is
-     *     true
+     * @param overdueBytes the bytes that are past local retention, and stay on disk only because they have not been uploaded. Bytes beyond
+     *     {@code local.retention.bytes} always count. Bytes older than {@code local.retention.ms} count only if
+     *     {@link TieredPartition#isBehind()} is true
      * @param segmentBytes {@code segment.bytes} of the topic
      */
     public record Backlog(long bytes, long overdueBytes, long segmentBytes) {}

@@ -289,10 +289,10 @@ public final class Upgrades {
     }
 
     /**
-     * Returns the migration of this cluster from ZooKeeper to KRaft, with the same node adapter ({@link BrokerLifecycle}), journal and
-     * settings. Changes nothing.
+     * Returns an object that migrates this cluster from ZooKeeper to KRaft. The migration uses this instance's {@link BrokerLifecycle},
+     * journal and settings. This method changes nothing.
      *
-     * @param request the new controllers, which the node adapter must also be able to manage
+     * @param request the new controllers, which the {@code BrokerLifecycle} must also be able to manage
      * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
      * @param zooKeeper access to the brokers' ZooKeeper; it must use the same chroot as the brokers
      * @return the migration, ready to be planned
@@ -311,7 +311,7 @@ public final class Upgrades {
                 zooKeeper);
     }
 
-    /** {@return a builder with this instance's settings, on which you can set advanced options} The built object runs the same plans. */
+    /** {@return a builder with this instance's settings, for advanced options} The resulting coordinator accepts the same plans. */
     public RollingUpgradeCoordinator.Builder coordinatorBuilder() {
         return builder.get();
     }

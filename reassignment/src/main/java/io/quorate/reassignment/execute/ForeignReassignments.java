@@ -5,6 +5,6 @@ package io.quorate.reassignment.execute;
 public enum ForeignReassignments {
     /** Wait until the other client's reassignments have ended, then check the partitions again. */
     WAIT,
-    /** Do not execute the plan. If another client starts a reassignment after execution has begun, Quorate waits for it to end. */
+    /** Refuse to start the plan. If another client begins a reassignment after the plan has started, wait for that reassignment to end. */
     REFUSE
 }

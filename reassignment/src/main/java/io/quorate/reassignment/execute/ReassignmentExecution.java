@@ -66,8 +66,8 @@ public final class ReassignmentExecution implements AutoCloseable {
      * <p>Before it cancels any move, the run restores {@code cordoned.log.dirs} on the brokers that it cordoned. If an original broker is
      * offline, the run waits for it, up to the {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout} (the longest
      * time allowed without progress). If the process ends meanwhile, resuming the run or starting the same plan again continues the
-     * rollback. If you cancel outside the daily hours in which replicas may move, the run cancels the moves in flight at once, but copies
-     * replicas back only when those hours begin.
+     * rollback. If you cancel outside the executor's {@linkplain ReassignmentExecutor.Builder#window daily time window}, the run cancels
+     * the moves in flight at once, but copies replicas back only when the window opens.
      *
      * <p>The rollback covers only the moves of this plan and the unfinished moves that the run took over from an earlier run. Completed
      * moves of other plans and completed moves between log dirs are not undone.

@@ -11,8 +11,9 @@ import java.util.List;
  * if it spreads replicas over the brokers as evenly as this plan does, both for each topic and for all topics together. For the bound on
  * bytes, the other plan must also distribute disk usage as evenly.
  *
- * <p>With {@link PlacementStrategy#TOTALS_ONLY}, only each broker's total over all topics is compared, as a replica count or in bytes. If
- * replica counts are compared, the number of moves normally equals the lower bound, and the plan has a warning if it exceeds the bound.
+ * <p>{@link PlacementStrategy#TOTALS_ONLY} ignores individual topics, and compares only each broker's total replica count or total bytes.
+ * The {@link BalanceWeight} selects the measure. With {@link BalanceWeight#COUNT}, the number of moves normally equals the lower bound. If
+ * the plan still exceeds the bound at the {@linkplain ReassignmentRequest.Builder#searchSteps search limit}, the planner warns.
  *
  * @param moves the number of replicas that are copied to another broker. With {@link ReassignmentGoal.EvenLogDirs}, this is the number of
  *     replicas that are copied to another log dir. A change of replica order is not counted
@@ -33,9 +34,8 @@ public record MovementBound(
         /** Brokers hold less than the balance requires: the deficit must move to them. */
         UNDERFLOW,
         /**
-         * The bound is a sum over racks or topics. The planner counts the replicas that brokers must gain or lose to become balanced. If
-         * the {@link RackRule} determines each rack's replica count, the planner counts per rack. If the plan spreads each topic over the
-         * brokers, the planner counts per topic.
+         * The bound is the amount that brokers must gain or lose to become balanced. The planner counts this amount per rack if the
+         * {@link RackRule} determines each rack's replica count, or per topic if the plan spreads each topic. It then adds up the counts.
          */
         POOLS,
         /** Replica placement was solved as a network flow problem. The bound is the exact optimum, as the dual solution proves. */

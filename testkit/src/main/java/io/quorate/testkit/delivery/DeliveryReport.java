@@ -166,10 +166,10 @@ public final class DeliveryReport {
     /**
      * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
-     * <p>This assertion also fails if the application writes to a topic with only one replica. That rule applies only if the check used
-     * {@link DeliveryCheck#application} and {@link DeliveryFault#KILL_LEADER}, on a cluster that has several brokers and that the test
-     * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn owns}. If the topic was created during the run and the cluster's default
-     * replication factor is 1, {@link #assertConclusive} fails instead of this assertion.
+     * <p>This assertion also fails if the application writes to a topic with only one replica. The rule applies only if the check used
+     * {@link DeliveryCheck#application} and {@link DeliveryFault#KILL_LEADER}. The cluster must also have several brokers and be
+     * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn owned by the test}. If the topic was created during the run and the
+     * cluster's default replication factor is 1, the single replica fails {@link #assertConclusive}, not this assertion.
      *
      * @return this
      */
