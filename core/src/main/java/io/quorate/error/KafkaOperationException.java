@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If an operation is refused because a group is still active, the cause is a {@code GroupNotEmptyException}. If a change has a risk that
  * the caller has not accepted, the cause is a {@link ConsentRequiredException}. If the planned changes are out of date, the cause is an
- * {@link OutdatedPlanException}. If an operation has several failures, the first one determines the cause. Rely only on the type of the
+ * {@link OutdatedPlanException}. If an operation has several failures, the cause describes only one of them. Rely only on the type of the
  * cause, not on its message. If Quorate refuses an operation for a reason not listed here, the cause may be {@code null}.
  */
 public abstract class KafkaOperationException extends RuntimeException {

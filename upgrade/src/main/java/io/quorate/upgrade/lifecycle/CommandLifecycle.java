@@ -30,9 +30,10 @@ import java.util.stream.Stream;
  * Each substituted value must be a single word that is safe to pass to a shell; otherwise the operation fails.
  *
  * <p>A command must exit with 0 on success, and with 75 if the host has already seen a higher {@linkplain Fence fencing token} than the
- * caller's {@code {token}}. Any other exit code is a failure. The token is a number that increases each time a process takes over a run,
- * which is one execution of an upgrade or a rolling restart. If a command exits with 75, its last output line must have the form
- * {@code runId/token}. That line gives the highest token that the host has seen, and the id of the run that sent the token.
+ * caller's {@code {token}}, or the same token from another run. Any other exit code is a failure. The token is a number that increases each
+ * time a process takes over a run, which is one execution of an upgrade or a rolling restart. If a command exits with 75, its last output
+ * line must have the form {@code runId/token}. That line gives the highest token that the host has seen, and the id of the run that sent
+ * the token.
  *
  * <p>A host may become unreachable between the stop and the start of its node. Quorate assumes that this has happened if a command exits
  * with 255, as {@code ssh} does, or if a command fails while the node's status is unknown. Quorate then waits until the status is known,

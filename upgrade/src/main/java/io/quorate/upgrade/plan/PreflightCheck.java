@@ -32,7 +32,10 @@ public enum PreflightCheck {
     REASSIGNMENTS,
     /** Every voter is running and caught up, and the quorum can survive the loss of a voter. */
     QUORUM,
-    /** If the plan enables eligible leader replicas (ELR), {@code min.insync.replicas} is set cluster-wide, so ELR cannot change it. */
+    /**
+     * If the plan enables eligible leader replicas (ELR), {@code min.insync.replicas} has a cluster-wide default. Without one, enabling ELR
+     * could change the effective value.
+     */
     ELR,
     /** The target release can start with the configs of the nodes. */
     CONFIGS,

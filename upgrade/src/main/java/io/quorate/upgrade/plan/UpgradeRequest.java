@@ -211,8 +211,9 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets the exact release that every node runs now. A rollback needs the patch number, which Kafka does not report. The default is
-         * the release reported by the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, which stops, updates and starts the nodes.
+         * Sets the exact release that every node runs now. A rollback needs the patch number, which Kafka does not report. The value is
+         * ignored for a node whose exact release is known, for example from the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, and
+         * for a node that is known to run another major or minor version.
          *
          * @param value the release
          * @return this builder
