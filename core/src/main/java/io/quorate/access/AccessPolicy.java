@@ -182,8 +182,9 @@ public final class AccessPolicy {
         }
 
         /**
-         * Sets the names of the resources, users and clients that this policy manages exclusively. Undeclared ACLs and quotas can be
-         * removed only if they apply to one of these names. By default, there are no such names.
+         * Sets the names of the resources, users and clients that this policy manages exclusively. By default, there are no such names.
+         * When {@code AccessReconciler} applies the policy, it removes an ACL or quota that the policy does not declare only if the ACL's
+         * resource or the quota's entity matches these names, and you pass an {@link AccessConsent} for the removal.
          *
          * @param names the names
          * @return this builder

@@ -121,7 +121,7 @@ public final class ClusterState {
         return topicVisibility;
     }
 
-    /** {@return a gap if there is a topic whose replicas the cluster does not report; see {@link Topic#replicaGap()}} */
+    /** {@return the first {@link Topic#replicaGap()} of any topic, or empty} Azure Event Hubs, for example, reports no replicas. */
     public Optional<Gap> replicaGap() {
         return topics.orElse(Map.of()).values().stream()
                 .flatMap(topic -> topic.replicaGap().stream())
@@ -164,8 +164,8 @@ public final class ClusterState {
 
     /**
      * Returns the {@linkplain Claim claims} that tools currently hold. A tool uses a claim to announce that it is working on the cluster.
-     * There are no claims unless the topic {@link Claim#TOPIC} exists. If this state was read through {@code Quorate.under(claim)}, the
-     * list omits that claim and its {@linkplain io.quorate.claim.Claims#under parent claims} (the claims that it depends on).
+     * There are no claims unless the topic {@link Claim#TOPIC} exists. To keep a claim that you hold out of the list, read the state
+     * through {@code Quorate.under(claim)}. The list then also omits that claim's {@linkplain io.quorate.claim.Claims#under parent claims}.
      *
      * @return the claims. They are unavailable if that topic exists but the cluster was observed with only an {@code Admin}, which cannot
      *     read records. They are also unavailable if the topics could not be read, because it is then unknown whether that topic exists

@@ -50,16 +50,18 @@ import org.apache.kafka.common.config.ConfigResource;
  * the configs to find out whether the write was applied. If Quorate cannot confirm the write, the result says "Outcome unknown".
  *
  * <p>Quorate refuses a new default if one of Kafka's internal topics could lose data by inheriting it, even if you pass
- * {@code Risk.DATA_LOSS} to {@link #apply}. If the configs of an internal topic cannot be read, Quorate assumes that the topic inherits the
- * default. Quorate cannot see an internal topic if the principal lacks {@code DESCRIBE} on it. That topic is therefore not protected: if
- * you pass {@code Risk.DATA_LOSS}, the new default is applied even if the topic could lose data.
+ * {@code Risk.DATA_LOSS} to {@link #apply}. If an internal topic is visible but its configs cannot be read, Quorate assumes that the topic
+ * inherits the default. However, if the principal lacks {@code DESCRIBE} on an internal topic, Quorate cannot see the topic at all and
+ * cannot protect it: if you pass {@code Risk.DATA_LOSS}, the new default is applied even if that topic could lose data.
  *
  * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days.
  * The reset affects a broker whose properties file sets these times in hours or minutes (KAFKA-17584). To prevent this, the plan also sets
  * {@code log.retention.ms} and {@code log.roll.ms} to the durations now in effect, and says so in a note. Quorate writes these two configs
- * in the same request as your change. If you change a cluster default and the brokers have different durations, the longest becomes the
- * cluster default, and each broker with a shorter duration gets a per-broker value. The per-broker values are written first, so they remain
- * set even if your change fails. Undoing your change does not remove the two configs.
+ * in the same request as your change. Undoing your change does not remove them.
+ *
+ * <p>If you change a cluster default and the retention or roll time to preserve differs between brokers, the longest time becomes the
+ * cluster default. Each broker with a shorter time keeps it as a per-broker value. Quorate writes the per-broker values separately, before
+ * your change, so they remain set even if your change fails.
  *
  * <p>If an update sets a keystore or truststore location, Quorate writes the location even if it is unchanged, so that the broker reloads
  * the file. The plan reports no risk for such a reload. Quorate first asks the broker to validate the file. The validation request uses an

@@ -59,7 +59,6 @@ public final class KubernetesManifests {
      *
      * @param topology the cluster
      * @return the builder
-     * @throws IllegalArgumentException if the topology uses ZooKeeper
      */
     public static Builder builder(ClusterTopology topology) {
         return new Builder(topology);
@@ -225,8 +224,9 @@ public final class KubernetesManifests {
         /**
          * {@return the manifests}
          *
-         * @throws IllegalArgumentException if the CPU limit is below the request, a running node would move to a different pod, or a change
-         *     removes a pod from the middle of a StatefulSet
+         * @throws IllegalArgumentException if the topology uses ZooKeeper, or the CPU limit is below the request. For an existing cluster
+         *     (see {@link ClusterTopology#changeFrom}), the manifests are also refused if a node would get a new host name, and thus an
+         *     empty volume, or if you remove a node whose pod ordinal lies between those of two remaining pods of its StatefulSet
          */
         public KubernetesManifests build() {
             if (milliCpuLimit.orElse(milliCpus) < milliCpus) {

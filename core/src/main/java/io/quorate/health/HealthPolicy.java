@@ -180,9 +180,9 @@ public final class HealthPolicy {
         }
 
         /**
-         * Sets how many voters may be down or lagging. The finding about these voters is critical only if their number exceeds this value
-         * and one more failure would lose the metadata quorum. Otherwise, the finding is a warning. With the default of 0, a cluster of
-         * three combined nodes is critical during every restart. Set the value to 1 to avoid those alerts.
+         * Sets how many voters may be down or lagging without causing a critical finding. Up to this number, the finding is a warning.
+         * Above it, the finding is critical if one more failure would lose the metadata quorum, and otherwise still a warning. With the
+         * default of 0, a cluster of three combined nodes is critical during every restart. Set the value to 1 to get only a warning.
          *
          * @param voters the number of voters; must not be negative
          * @return this builder

@@ -113,9 +113,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Starts each partition at its own offset, for example at {@link ReadResult#nextOffsets()}. A selected partition without a start offset
-     * is an error. An offset for a partition that does not exist is also an error, unless you select partitions explicitly with
-     * {@link #partitions}.
+     * Starts each partition at its own offset, for example at {@link ReadResult#nextOffsets()}. Every partition that the query reads must
+     * have a start offset. If you select partitions with {@link #partitions}, offsets for all other partitions are ignored. Otherwise, an
+     * offset for a partition that does not exist is an error.
      *
      * @param offsets the first offset, by partition
      * @return the new query

@@ -47,9 +47,11 @@ public interface Plan {
 
     /**
      * Checks that this plan matches an approved plan. The two plans must make the same changes from the same starting values, and this plan
-     * must have no new risk. The approval also covers pending changes and their risks. A change is pending if the approved plan lists it
-     * but cannot apply it until you accept its risk, or until the affected consumer group stops. This plan may therefore apply a pending
-     * change and still pass the check, although the fingerprints of the two plans then differ.
+     * must have no new risk.
+     *
+     * <p>The exception is a change that the approved plan lists as pending, because you had not yet accepted its risk, or because it
+     * affects a consumer group that was still active. A pending change and its risks count as approved. Once you accept the risk or stop
+     * the group, a new plan can include that change and still pass the check, although the two fingerprints differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
      * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than

@@ -38,7 +38,10 @@ public sealed interface TopicDrift extends Finding {
     @Override
     String remedy();
 
-    /** {@return {@code ERROR} for every violation, even if the violation would not prevent an application from starting} */
+    /**
+     * {@return {@code ERROR} for a violation; for a remark, {@code INFO} if {@link #risk()} is {@code NONE}, otherwise {@code WARNING}} A
+     * violation is an error even if it is not {@linkplain TopicPolicies#isHarmful harmful} enough to fail an application's start-up check.
+     */
     @Override
     default Level level() {
         if (severity() == Severity.VIOLATION) {
@@ -57,7 +60,7 @@ public sealed interface TopicDrift extends Finding {
         return Severity.VIOLATION;
     }
 
-    /** {@return whether {@code TopicReconciler} can fix the drift, provided that you give any required {@link TopicConsent}} */
+    /** {@return whether {@code TopicReconciler} can fix the drift without a reassignment, given any required {@link TopicConsent}} */
     default boolean isFixableOnline() {
         return risk() == Risk.SAFE || risk().canBeConsentedTo();
     }
@@ -279,7 +282,7 @@ public sealed interface TopicDrift extends Finding {
             return partitions.lastKey() > declared;
         }
 
-        /** Returns {@code false}: copying replicas may take hours, so only {@link Mode#REASSIGN} fixes this drift. */
+        /** Returns {@code false}: the reconciler fixes this drift only in {@link Mode#REASSIGN}, as copying replicas may take hours. */
         @Override
         public boolean isFixableOnline() {
             return false;

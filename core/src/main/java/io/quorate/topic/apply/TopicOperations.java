@@ -166,8 +166,8 @@ public final class TopicOperations {
      * Like {@link #create(NewTopic)}, but leaves an existing topic as it is, whatever its settings.
      *
      * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
-     * @return whether the topic was created; also {@code false} if the request timed out and the topic could not be compared with the
-     *     requested settings
+     * @return {@code true} if this call created the topic; {@code false} if it already existed. If the request times out and the topic then
+     *     exists, the result is {@code true} only if the topic can be confirmed to match the request
      * @throws TopicOperationException if the brokers reject the topic, or it could not be read back
      */
     @CanIgnoreReturnValue
@@ -252,10 +252,12 @@ public final class TopicOperations {
      * Adds partitions. Keys then map to different partitions, and this cannot be rolled back. Needs ALTER on the topic.
      *
      * <p>The method refuses the change while a reassignment could give the new partitions a wrong replication factor. Kafka takes the
-     * factor from an existing partition's replica list, which contains both old and new replicas during a reassignment. Without DESCRIBE on
-     * the cluster, the method cannot list reassignments. It then refuses the change if a partition looks as if it is being reassigned: the
-     * partition has an out-of-sync replica, and no fully in-sync partition has the same number of replicas. Kafka offers no way to prevent
-     * a reassignment from starting between this check and the write.
+     * factor from an existing partition's replica list, which contains both old and new replicas during a reassignment. Kafka offers no way
+     * to prevent a reassignment from starting between this check and the write.
+     *
+     * <p>Without DESCRIBE on the cluster, the method cannot list reassignments, so it looks for signs of one. It refuses the change if a
+     * partition has an out-of-sync replica, unless a fully in-sync partition of the topic has the same number of replicas, which shows that
+     * this number is normal for the topic.
      *
      * @param topic the topic name
      * @param from the current count, which guards against concurrent changes
@@ -325,11 +327,14 @@ public final class TopicOperations {
     /**
      * Finds the first record at or after a time in each partition. Changes nothing.
      *
+     * <p>Kafka's lookup by time skips records without a timestamp, although they may be recent. If a partition shows signs of such records,
+     * this method returns an earlier offset, so that a consumer that starts there reads them too. That offset follows the last record that
+     * is known to be older than {@code time}, or is the log start offset if there is no such record. The method does not fetch records, so
+     * it can fail to notice that some have no timestamp.
+     *
      * @param topic the topic name
      * @param time the time
-     * @return the offsets by partition, or the log end offset if all records are older. Kafka's lookup skips records without a timestamp.
-     *     If this method detects records without a timestamp, it returns an earlier offset that includes them. This method can miss such
-     *     records, because it uses only the brokers' offset and producer metadata and does not fetch records
+     * @return the offset for each partition, which is the log end offset if all of the partition's records are older
      * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {

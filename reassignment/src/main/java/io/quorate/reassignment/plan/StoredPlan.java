@@ -79,8 +79,9 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the rebuilt plan} The plan reports a problem if a receiving broker's current retention settings or cleanup policy would
-     * delete records that the leader keeps. See {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest, Function)}.
+     * {@return the rebuilt plan} Brokers can have different defaults for retention and cleanup policy. The plan reports a problem if a
+     * broker that receives a replica would, with its current defaults, delete records that the leader keeps. See
+     * {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest, Function)}.
      * @param json the JSON returned by {@link ReassignmentPlan#toJson()}
      * @param state the cluster as it is now
      * @param oldestRecords a function that returns the timestamp of each partition's first record, omitting unknown timestamps

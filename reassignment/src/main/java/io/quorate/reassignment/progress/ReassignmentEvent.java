@@ -73,8 +73,8 @@ public sealed interface ReassignmentEvent {
      *
      * @param partition the partition
      * @param state the final state
-     * @param detail the reason why the move did not complete. During a cancellation, the text may instead say that the move was rolled
-     *     back. In all other cases it is empty
+     * @param detail the reason why the move did not complete, if the state is not {@code DONE}. For {@code DONE}, the text is empty, unless
+     *     a cancellation rolled the move back; the text then names the restored replicas
      */
     record MoveSettled(TopicPartition partition, MoveState state, String detail) implements ReassignmentEvent {
         @Override

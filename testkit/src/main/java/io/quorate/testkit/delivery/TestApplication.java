@@ -50,9 +50,10 @@ import org.jspecify.annotations.Nullable;
  * configured on an individual Spring Cloud Stream binding or named binder.
  *
  * <p>If a client from the kafka-clients library has a bootstrap address outside the test cluster, a Java agent stops the client before it
- * connects, and the check fails. The agent allows two kinds of outside address. The first is an address that you pass to a method of this
- * class as {@code host:port}. The second is the address of another {@link TestCluster} in the test's JVM, provided that the other cluster
- * is open when the application starts. The check's {@link DeliveryReport} names the outside addresses that clients used.
+ * connects, and the check fails. The agent allows two kinds of outside address. The first is any {@code host:port} that appears in the text
+ * that you pass to {@link #args}, {@link #jvmOptions}, {@link #systemProperty} or {@link #environment}. The second is the address of
+ * another {@link TestCluster} in the test's JVM, provided that the other cluster is open when the application starts. The check's
+ * {@link DeliveryReport} names the outside addresses that clients used.
  *
  * <p>The placeholder <code>${quorate.instance}</code> resolves to 1 in the first instance of the application. It resolves to 2 in a
  * {@linkplain DeliveryCheck#allowSecondInstance second instance}, even after that instance is restarted.

@@ -48,8 +48,8 @@ import org.apache.kafka.clients.admin.Admin;
  * </ol>
  *
  * <p>The coordinator records every step in a durable log, the {@link UpgradeJournal}, before it takes the step. After a crash, the same
- * call with the same plan and journal resumes the run. A second coordinator for the same cluster is refused. If another coordinator takes
- * over the journal, the previous coordinator can no longer change any node.
+ * call with the same plan and journal resumes the run. While one coordinator owns a cluster's journal, a second coordinator is refused. If
+ * the first loses ownership (for example, its file lock) and the second takes over, the first can no longer change any node.
  *
  * <p>Thread-safe. The caller owns {@code Admin}, which must be able to reach the cluster while any one node is down.
  */
@@ -238,11 +238,13 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a restarted node may go without progress in its log recovery or catch-up. The default is 10 min. After that, the
-         * run ends as {@code BLOCKED}. The run first tries to restore the node's previous release and settings, but only if you requested a
-         * config change for the node and stopping the node is safe. Otherwise, the node keeps the new ones. Time during which the cluster's
-         * state cannot be read is counted separately, against a limit of the same length. If that second limit is reached, the run also
-         * ends as {@code BLOCKED}, and the node always keeps its new release and settings.
+         * Sets how long a restarted node may go without progress in its log recovery or catch-up. The default is 10 min. When the timeout
+         * expires, the run ends as {@code BLOCKED}, and the node normally keeps its new release and settings. The exception is a node for
+         * which you requested a config change, because that change may be the cause. If that node can be stopped safely, the run tries to
+         * restore the node's previous release and settings before ending.
+         *
+         * <p>Time during which the cluster's state cannot be read is counted separately, against a limit of the same length. If that limit
+         * is reached, the run also ends as {@code BLOCKED}, but never restores the node.
          *
          * @param value a positive duration
          * @return this builder
@@ -375,9 +377,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets how long a rollback waits for new metadata snapshots. The default is 3 h. After a rollback has lowered a feature level, it
-         * needs new snapshots before it can install the previous release. This limit applies only if
-         * {@link BrokerLifecycle#latestMetadataSnapshot} reports snapshots.
+         * Sets how long a rollback waits for new metadata snapshots. The default is 3 h. After a rollback has lowered a feature level, each
+         * node needs a new snapshot before it can run the previous release. The rollback watches for the snapshots with
+         * {@link BrokerLifecycle#latestMetadataSnapshot}. If your lifecycle does not support that method, set {@link #fixedSnapshotWait}.
          *
          * @param value a positive duration
          * @return this builder
@@ -388,9 +390,9 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets a fixed time to wait for new metadata snapshots after a rollback has lowered a feature level. This wait is used only if
-         * {@link BrokerLifecycle#latestMetadataSnapshot} does not report snapshots. If the wait is needed and you have not set it, the
-         * rollback ends as {@code BLOCKED}.
+         * Sets a fixed time to wait for new metadata snapshots after a rollback has lowered a feature level. This wait is needed only if
+         * {@link BrokerLifecycle#latestMetadataSnapshot} is unavailable for a node, for example because your lifecycle does not implement
+         * that method. If the wait is needed and you have not set it, the rollback ends as {@code BLOCKED}.
          *
          * @param value the time to wait, which must be longer than {@code metadata.log.max.snapshot.interval.ms}
          * @return this builder
