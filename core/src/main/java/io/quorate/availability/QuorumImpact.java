@@ -22,8 +22,9 @@ import java.util.Set;
 public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int majority) {
     /**
      * How far behind the quorum leader a node may be and still count as caught up: 5 s. Quorate compares the last caught-up timestamps of
-     * the leader and the node. Those timestamps are already slightly old when {@code Admin} returns them. To avoid false alarms, the
-     * tolerance therefore has to exceed {@code controller.quorum.fetch.timeout.ms} (2 s by default).
+     * the leader and the node. A node's timestamp advances only when the node fetches, so even a healthy node can appear to be behind. To
+     * avoid false alarms, the tolerance is longer than the time that Kafka allows between fetches
+     * ({@code controller.quorum.fetch.timeout.ms}, 2 s by default).
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(5);
 

@@ -64,7 +64,9 @@ public final class Elections {
 
     /**
      * {@return a copy that assumes that no topic is hidden from the principal} A topic is hidden if the principal may not describe it.
-     * Quorate uses the assumption only if it cannot check for hidden topics. It still reports any hidden topics that it detects.
+     * Quorate cannot always check for hidden topics, for example if the principal lacks {@code DESCRIBE} on the cluster. By default,
+     * {@link #electPreferred()} and {@link #planUnclean()} then report that topics may be hidden; the copy does not. If Quorate does find
+     * evidence of a hidden topic, the copy still reports it.
      */
     public Elections assumeAllTopicsVisible() {
         return new Elections(new ElectionReader(reader.calls(), reader.time(), true));
@@ -112,9 +114,9 @@ public final class Elections {
     /**
      * Plans an unclean election for each given partition that is offline and has no in-sync replica online. Changes nothing.
      *
-     * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. If
-     * there is no evidence, for example because the principal lacks both ACLs below, the plan says so. The evidence is, in order of
-     * precedence:
+     * <p>The plan chooses the first online replica, as Kafka does, unless there is evidence that another replica has newer records. If the
+     * replicas cannot be compared, for example because the principal has neither {@code READ} nor {@code DESCRIBE_CONFIGS} on the topic,
+     * the plan says so. The evidence is, in order of precedence:
      * <ol>
      *   <li>The last write of each idempotent producer, as recorded in each replica's producer state. Reading this state needs Kafka 2.8 or
      *       later and {@code READ} on the topic. The state expires after a day by default.
@@ -171,8 +173,9 @@ public final class Elections {
      * suppressed exception. If the election request times out twice and no leader appears, the chosen replica is deliberately left first:
      * the controller may still receive the request, and would elect a different replica if the original order were restored.
      *
-     * <p>A new leader might not report its end offset while the ISR is smaller than {@code min.insync.replicas}. In that case,
-     * {@link ElectionResult#commitsBeyondEnd()} is incomplete. Listing committed offsets needs {@code DESCRIBE} on the groups.
+     * <p>After the election, this method looks for groups whose committed offsets are beyond the new log end offset, which needs
+     * {@code DESCRIBE} on the groups. A new leader might not report its end offset while the ISR is smaller than
+     * {@code min.insync.replicas}. In that case, {@link ElectionResult#commitsBeyondEnd()} is incomplete.
      *
      * @param plan the plan
      * @param consents your acceptance of {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}

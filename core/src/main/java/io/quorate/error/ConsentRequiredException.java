@@ -2,8 +2,9 @@
 package io.quorate.error;
 
 /**
- * Indicates that a change was refused because it has a risk, such as data loss, that the caller has not explicitly accepted. This exception
- * is the cause of the exception that the operation throws. If the operation fails for several reasons, the cause may be another exception.
+ * Indicates that a change was refused because it has a risk, such as data loss, that the caller has not explicitly accepted. Quorate does
+ * not throw this exception directly: catch {@link KafkaOperationException} and look at its {@code getCause()}. If the operation failed for
+ * several reasons, {@code getCause()} may return one of the other failures instead.
  */
 public final class ConsentRequiredException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;

@@ -22,9 +22,10 @@ import org.apache.kafka.common.TopicPartition;
  * several. A file is limited to 256 MiB, and a row to 1,048,576 characters. Semicolons and tabs are also accepted as separators, because
  * spreadsheets may use them.
  *
- * <p>Empty columns are ignored, and a header may name the columns in any order. A title line above the data is normally skipped. If the
- * title looks like a malformed data row, reading the file fails. For example, a file without a header is rejected if its title is a single
- * word or contains a number.
+ * <p>Empty columns are ignored. A file may have a header, which names the columns in any order. A file may also begin with a line of free
+ * text, such as a spreadsheet's caption, which is skipped. However, if that line could be a damaged data row, the file is rejected, so that
+ * no offset is silently dropped. For example, in a file without a header, {@code Offsets before the upgrade} is skipped. A single word such
+ * as {@code orders}, or text with a number such as {@code orders 0 42}, counts as a damaged row.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");

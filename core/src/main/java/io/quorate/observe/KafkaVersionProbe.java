@@ -37,10 +37,10 @@ import org.apache.kafka.common.KafkaException;
  * Kafka release from them.
  *
  * <p>The probe asks brokers for their supported features through {@code Admin}. If those features do not include {@code metadata.version},
- * the probe also reads the broker's {@code inter.broker.protocol.version}. If neither response identifies the broker's release, the probe
- * sends an {@code ApiVersions} request on a separate connection. The probe can query a dedicated controller only with {@code ApiVersions}.
- * The {@code ApiVersions} request needs no authorization. To let the probe send this request to a node, set the node's endpoint on the
- * builder.
+ * the probe also reads the broker's {@code inter.broker.protocol.version}. If neither response identifies the broker's release and the
+ * broker's {@linkplain Builder#endpoint endpoint} is known, the probe sends an {@code ApiVersions} request on a separate connection. This
+ * request needs no authorization. It is the only way for the probe to query a dedicated controller, so set the endpoint of each dedicated
+ * controller on the builder.
  *
  * <p>The probe is thread-safe, changes nothing in the cluster, and was tested on Kafka 2.1 to 4.3. The caller closes {@code Admin}.
  */

@@ -51,16 +51,17 @@ import org.apache.kafka.clients.admin.Admin;
  * rejected writes, and changes that lower a limit, such as a quota or a numeric broker config. Before the first write, the brokers check
  * each creation, config and quota with {@code validateOnly}. If they refuse any change, nothing is written.
  *
- * <p>Altering configs requires Kafka 2.3 or later (KIP-339), and setting quotas requires 2.6 or later (KIP-546). Restoring committed
- * offsets exactly as they were saved requires 2.8 or later by default, because the restore compares topic ids (KIP-516) to verify that a
- * topic is still the same. This class is thread-safe. The caller owns {@code Admin} and closes it.
+ * <p>Altering configs requires Kafka 2.3 or later (KIP-339), and setting quotas requires 2.6 or later (KIP-546). By default, committed
+ * offsets are restored only if the topic still has the id that is in the backup, and topic ids require 2.8 or later (KIP-516). See
+ * {@link io.quorate.backup.plan.OffsetRestore} for the alternative. This class is thread-safe. The caller owns {@code Admin} and closes it.
  *
  * <p>If the backup lacks a topic's replica lists or configs, the restore does not create that topic. If ACLs hide some topics from the
  * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused.
  *
  * <p>The plan warns of each saved offset that cannot be used in the target cluster, for example because its partition does not exist there.
- * The plan also lists the partitions in which a group had no committed offset. A share group resumes at its start offset, so records that
- * it had acknowledged beyond that offset may be delivered again.
+ * The plan also lists the partitions in which a group had no committed offset. For a share group, the backup contains only the start offset
+ * of each share-partition, not the acknowledgements of individual records. Records that the group had acknowledged beyond that offset may
+ * therefore be delivered again.
  */
 public final class ClusterRestore {
     private final AdminCalls calls;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
  * Plans the restore of a backup to a cluster, which is called the target. The restore proceeds in this order:
  *
  * <ol>
- *   <li>The target's cluster id and features are compared with the backup. If the cluster id differs, the backup's offset values and
- *       per-broker configs do not apply.
+ *   <li>The target's cluster id and features are compared with the backup. If the cluster id differs, per-broker configs are not restored,
+ *       and committed offsets can be restored only by timestamp (see step 4).
  *   <li>Missing topics are created with their configs. Existing topics are compared with the backup.
  *   <li>Configs, quotas and ACLs that are missing or different are set. If the target already has topics, a change that is risky or lowers
  *       a limit needs your consent: you accept its risks with {@link RestoreOptions.Builder#consent}. A config change that could lock

@@ -78,9 +78,13 @@ public final class TopicDeletion {
      * Deletes the topic by its id. Nothing is deleted if the plan has problems, you have not accepted the data loss, or the cluster id or
      * topic id differs from the one in the plan.
      *
-     * <p>The deletion is also refused if a group that reads the topic has become active or has fallen further behind since planning.
-     * If records were written after planning, they normally block the deletion too. However, if the topic's newest record was less than a
-     * minute old at planning time, the plan has already warned that a producer may be running. New records then do not block the deletion.
+     * <p>The deletion is also refused if any of the following has happened since planning:
+     * <ul>
+     *   <li>A group has started to read the topic.
+     *   <li>A group's lag has grown by more than new records explain, for example because its offsets were reset.
+     *   <li>Records were written to the topic. However, new records do not block the deletion if the topic's newest record was less than a
+     *       minute old at planning time, because the plan has then already warned that a producer may be running.
+     * </ul>
      *
      * @param plan the plan
      * @param consents the risks that you accept, which must include {@code DATA_LOSS} for the topic even if the topic is empty

@@ -64,13 +64,14 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>This class is thread-safe and needs Kafka 2.4 or later (KIP-455). The {@code Admin} client must stay open until the run has ended.
  *
- * <p>After the last move, a run verifies the goal of the plan (the requested outcome, such as an empty broker). If the goal depends on
- * other clients' reassignments, the run first waits for them. The run then checks each of the following conditions that applies to the
- * goal. A replica or partition is "in scope" if the plan's {@link io.quorate.reassignment.plan.ReassignmentRequest} allows changes to its
- * topic.
+ * <p>After the last move, a run verifies the goal of the plan (the requested outcome, such as an empty broker). If another client is still
+ * reassigning a partition in a way that could affect the outcome, the run first waits for that reassignment. The run then checks each of
+ * the following conditions that applies to the goal. A replica or partition is "in scope" if the plan's
+ * {@link io.quorate.reassignment.plan.ReassignmentRequest} allows changes to its topic.
  *
  * <ul>
- *   <li>Each new broker has its planned replicas. It also has at least one replica, unless there are fewer replicas in scope than brokers.
+ *   <li>Each added broker has the replicas that the plan assigned to it. An added broker that is still empty fails the check even if the
+ *       plan assigned it nothing, unless there are fewer replicas in scope than online brokers.
  *   <li>No replica in scope is on a broker that the goal excludes, or in a log dir that the goal empties.
  *   <li>Every partition in scope has the requested replication factor, replicas, leader or log dir.
  *   <li>If the plan relies on reassignments that were already in progress during planning, those reassignments have finished.
@@ -96,10 +97,11 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>If the journal has an unfinished run of another plan, the new run ends the earlier run, which can then never be resumed. The new run
  * takes over the ongoing reassignments that its own plan needs, and cancels the earlier run's other reassignments. To avoid these
- * cancellations, finish the earlier plan first. If the new run has neither a throttle nor a
- * {@linkplain Builder#window(TimeWindow) time window}, it removes the earlier run's throttle. If the new run has a throttle or a time
- * window, the earlier run's throttle rate applies until the new run sets its own rate. Reassignments that cannot be cancelled safely
- * continue without a throttle, and the result lists them.
+ * cancellations, finish the earlier plan first. If a reassignment cannot be cancelled safely, for example because too few of its original
+ * replicas are in sync, it continues without a throttle. The result lists both the cancelled and the uncancelled reassignments.
+ *
+ * <p>If the new run has a throttle or a {@linkplain Builder#window(TimeWindow) time window}, the reassignments that it takes over keep the
+ * earlier run's throttle rate until the new run sets its own rate. If the new run has neither, it removes the earlier run's throttle.
  *
  * <p>Without a journal, a run does not remove throttles that earlier runs or other tools have left behind. The result lists such throttles
  * if they apply to the run's brokers, or to reassignments that were in progress when the run started.
@@ -190,11 +192,10 @@ public final class ReassignmentExecutor {
     }
 
     /**
-     * Starts a plan on a new thread, or resumes an interrupted run of the same plan. The run changes replicas and leaders, sets
-     * throttle configs temporarily, and sets {@code cordoned.log.dirs} on the brokers that it empties. If the journal has an unfinished run
-     * of another plan, the new run takes over the ongoing reassignments that its own plan needs. It cancels the earlier run's other
-     * reassignments, and lists them in its result. This method always uses the throttle and time window of this executor. To keep the
-     * settings of the interrupted run, use {@link #resume()}.
+     * Starts a plan on a new thread, or resumes an interrupted run of the same plan. The run changes replicas and leaders, sets throttle
+     * configs temporarily, and sets {@code cordoned.log.dirs} on the brokers that it empties. It also ends any unfinished run of another
+     * plan in the journal, and cancels that run's reassignments unless the new plan needs them. This method always uses the throttle and
+     * time window of this executor. To keep the settings of the interrupted run, use {@link #resume()}.
      *
      * @param plan the plan to execute
      * @return a handle for monitoring and controlling the run
@@ -508,8 +509,8 @@ public final class ReassignmentExecutor {
         /**
          * Sets the hours in which replicas may move. By default, replicas may move at any time.
          *
-         * @param hours the allowed hours. Outside these hours, a run starts no move, and throttles its moves in progress even if
-         *     {@link #throttle(DataRate)} was not called
+         * @param hours the allowed hours. Outside these hours, a run starts no move, and slows its moves in progress to the rate of
+         *     {@link TimeWindow#throttleOutside} (1 MB/s by default), even if you set no {@linkplain #throttle throttle}
          * @return this builder
          */
         public Builder window(TimeWindow hours) {
@@ -530,10 +531,10 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the interval between polls of the cluster. The default is 500 ms. The run polls sooner when moves finish. If all moves have
-         * started and brokers respond slowly, polls can be up to four intervals apart. The run reads the number of copied bytes and the
-         * free disk space every 2 s. Once all moves have started, these reads can be up to 20 s apart on brokers with many replicas and
-         * ample free space.
+         * Sets the interval between polls of the cluster. The default is 500 ms. Between polls, the run asks the controller which moves are
+         * still in progress, and polls early if enough of them have finished. If all moves have started and brokers respond slowly, polls
+         * can be up to four intervals apart. The run reads the number of copied bytes and the free disk space every 2 s. Once all moves
+         * have started, these reads can be up to 20 s apart on brokers with many replicas and ample free space.
          *
          * @param interval the poll interval; must be positive
          * @return this builder
@@ -545,10 +546,14 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the stall timeout. If a run makes no progress for this long, the run fails and cancels the stalled moves. The timeout does
-         * not advance while the run is paused, or while it waits for its time window, a broker restart, a healthy cluster or other
-         * reassignments. A move is not cancelled while its new replica still grows, even if
-         * {@linkplain #stallWarningAfter producers write faster} than the replica is copied. The default is 10 minutes.
+         * Sets the stall timeout. If a run makes no progress for this long, the run fails and cancels the stalled moves. The default is 10
+         * minutes. A move is not cancelled while its new replica still grows, even if {@linkplain #stallWarningAfter producers write
+         * faster} than the replica is copied. The timeout does not advance while the run:
+         * <ul>
+         *   <li>is paused, or is outside its time window
+         *   <li>waits for the cluster to become healthy, or for other reassignments to finish so that a move can start
+         *   <li>waits for the offline destination broker of a move, but only during the {@linkplain #brokerGrace grace period}
+         * </ul>
          *
          * <p>If the run cannot observe its moves, for example after losing its connection, the run does not cancel them. If the moves stay
          * unobservable for six times as long as this timeout, the run fails, and leaves the moves and their throttle in place for
@@ -564,13 +569,17 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how long a run waits before it warns listeners about a lack of progress. The default is 1 minute. If a new replica's lag has
-         * not decreased for this long, listeners get a {@code Stalled} event. If another step of the run, such as a move between log dirs,
-         * makes no progress for this long, and for at least 15 s, listeners get a {@code Holding} event.
+         * Sets how long a run waits before it warns listeners about a lack of progress. The default is 1 minute. After this time, listeners
+         * get:
+         * <ul>
+         *   <li>a {@code Stalled} event if a new replica's lag has not decreased
+         *   <li>in addition, a {@code Holding} event if the lag has not decreased because producers write faster than the replica is
+         *       copied. This event is repeated every minute. If the throttle is too low, the event recommends a rate that is enough for all
+         *       moves on the same brokers
+         *   <li>a {@code Holding} event if another step of the run, such as a move between log dirs, has made no progress
+         * </ul>
          *
-         * <p>If a replica's lag does not decrease because producers write faster than the replica is copied, listeners also get a
-         * {@code Holding} event that explains the delay. This event is sent after the time set here, but after 15 s at the earliest, and
-         * then every minute. If the throttle is too low, the event recommends a rate that is enough for all moves on the same brokers.
+         * <p>If you set less than 15 s, the run still waits 15 s before it sends either {@code Holding} event.
          *
          * @param time the time without progress; must be positive
          * @return this builder
@@ -595,11 +604,13 @@ public final class ReassignmentExecutor {
 
         /**
          * Sets how long a broker may be offline before the run tries to redirect the moves that have this broker as their destination. To
-         * redirect a move, the run cancels it and copies the replica to another broker instead. The default is 30 s. The run extends this
-         * time by one second for each copied MB that a cancellation would discard, but by at most 30 minutes. The time is not extended if
-         * the broker is receiving a partition whose ISR has shrunk to {@code min.insync.replicas}. A move is redirected only if the new
-         * placement satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the offline broker until the
-         * {@linkplain #stallTimeout stall timeout}.
+         * redirect a move, the run cancels it and copies the replica to another broker instead. The default is 30 s. A move is redirected
+         * only if the new placement satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the offline
+         * broker until the {@linkplain #stallTimeout stall timeout}.
+         *
+         * <p>A cancellation discards the data that was already copied to the broker, so the run extends the grace period by one second for
+         * each copied MB, but by at most 30 minutes. There is no extension if one of the moves to the broker is urgent. A move is urgent
+         * if, at planning time, its partition had a replica on an offline broker and at most {@code min.insync.replicas} replicas in sync.
          *
          * @param grace the grace period; must be positive
          * @return this builder

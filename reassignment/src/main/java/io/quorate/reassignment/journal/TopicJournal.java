@@ -11,9 +11,9 @@ import java.util.Objects;
 
 /**
  * A journal that stores the progress of reassignment plans in a compacted, single-partition Kafka topic. Any machine can therefore resume a
- * plan that another machine began. Each record has a key of its own, so compaction keeps all records of a plan until the plan has ended.
- * The journal then deletes the records by writing tombstones. Opening the journal reads the whole topic, which contains the unfinished
- * plans and any deleted records that compaction has not yet removed.
+ * plan that another machine began. Each record has a unique key, so compaction does not remove it. When a plan has ended, the journal
+ * deletes the plan's records by writing tombstones. Opening the journal reads the whole topic, which contains the unfinished plans and any
+ * deleted records that compaction has not yet removed.
  *
  * <p>One process at a time owns a cluster's journal. Ownership is a {@linkplain Builder#lease(Duration) lease}, which expires unless the
  * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plan of the replica moves that achieve the goal of a {@link ReassignmentRequest}. The plan includes the reason for each move, and a
- * {@linkplain #bound() lower bound} on the replicas and bytes to move. The bound applies to every plan that obeys the same constraints and
- * balances the brokers as evenly as this plan does. If the goal cannot be reached, the plan lists the problems instead of moves.
+ * {@linkplain #bound() lower bound} on the replicas and bytes to move. No plan can move less than this bound while obeying the same
+ * constraints and balancing the brokers as evenly. If the goal cannot be reached, the plan lists the problems instead of moves.
  *
  * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
  */
@@ -134,9 +134,9 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Returns the partitions whose preferred leader will be elected when the plan is executed, whether or not their replicas change. The
-     * current leaders are read again at that time. The elections are therefore not part of the plan's {@link #fingerprint()} (a digest of
-     * the planned changes), and a leader change does not invalidate a stored plan.
+     * Returns the partitions whose preferred leader is expected to be elected, whether or not their replicas change. This map is a
+     * forecast: the executor reads the leaders again, and decides then which elections are needed. The map is therefore not part of the
+     * plan's {@link #fingerprint()} (a digest of the planned changes), and a leader change does not invalidate a stored plan.
      *
      * @return each partition with the node id of its new leader, ordered by topic and partition; empty if the plan was made from a
      *     {@link ReplicaMap}, which has no current leaders

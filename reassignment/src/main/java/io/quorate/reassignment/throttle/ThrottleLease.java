@@ -94,8 +94,8 @@ public final class ThrottleLease {
 
     /**
      * Updates the throttle for the given moves. The method adds their replicas to the throttled replica lists, and removes the entries that
-     * the lease added for other moves. It sets the rate on the brokers involved, and reapplies any value that another client has reverted.
-     * Call this method before submitting moves, and at each poll.
+     * the lease added earlier for moves that are no longer in {@code moves}. It sets the rate on the brokers involved, and reapplies any
+     * value that another client has reverted. Call this method before submitting moves, and at each poll.
      *
      * @param moves all moves that are in flight or about to be submitted
      * @param onlineBrokers the brokers that are alive; other brokers are skipped, and get their rate when they are back

@@ -147,9 +147,10 @@ public interface TestCluster extends AutoCloseable {
      * Requires {@link BackEnd#PROCESSES}.
      *
      * <p>Use this method to add several controllers to a ZooKeeper cluster, because the controllers must know each other's addresses before
-     * the first one starts. The controllers migrate the metadata (KIP-866) once all brokers are {@linkplain #configure configured} for the
-     * migration. The call that starts the last of these brokers blocks until the metadata has been migrated. After you have removed the
-     * ZooKeeper settings from every node, the cluster is a KRaft cluster and can run Kafka 4.
+     * the first one starts. Once the controllers are running, {@linkplain #configure configure} each broker for the migration and restart
+     * it. The controllers migrate the metadata (KIP-866) when the last broker has restarted, and the call that starts that broker blocks
+     * until they have finished. After you have removed the ZooKeeper settings from every node, the cluster is a KRaft cluster and can run
+     * Kafka 4.
      *
      * @param spec the node
      * @return the stopped node

@@ -13,8 +13,8 @@ import java.util.List;
  * @param unverified the number of acknowledged records that were not found in the output but are not known to be lost. The application may
  *     not have copied them yet, or the output topic may not have been read to its end
  * @param faults the counts of anomalies, such as lost or duplicated records. An acknowledged record is lost if it is missing from the
- *     output although the application committed the record's offset in the input topic. A record is reordered if, within one output
- *     partition, it follows a record that the same producer sent later to the same input partition
+ *     output although the application committed the record's offset in the input topic. Records are reordered if one producer sent A and
+ *     then B to the same input partition, but an output partition has B before A
  * @param anomalies the first anomalies of each kind
  * @param incompleteBecause the reasons why verification was incomplete, or an empty list. If verification was incomplete, a count of zero
  *     does not prove that there was no anomaly

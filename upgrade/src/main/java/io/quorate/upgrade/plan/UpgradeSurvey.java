@@ -144,7 +144,10 @@ public final class UpgradeSurvey {
         return installObstacles;
     }
 
-    /** {@return the clients that Kafka 4.0 no longer supports, by node id} Each list has one sentence for each client and request type. */
+    /**
+     * {@return for each node id, the clients that have sent that node requests in a version that Kafka 4.0 no longer supports} Each list
+     * entry is a sentence that names one client and one type of request that it sent.
+     */
     public Map<Integer, Observed<List<String>>> oldClients() {
         return oldClients;
     }
@@ -184,8 +187,8 @@ public final class UpgradeSurvey {
     }
 
     /**
-     * {@return the registered controllers, including nodes that are no longer controllers} Quorate reads the registrations only when it
-     * plans an upgrade.
+     * {@return the registered controllers, including nodes that are no longer controllers} {@code UpgradeObserver} reads them only if it
+     * has a target release and the cluster runs KRaft with {@code metadata.version} 3.7 or later. Otherwise, they are unavailable.
      */
     public Observed<Set<Integer>> registeredControllers() {
         return registeredControllers;
