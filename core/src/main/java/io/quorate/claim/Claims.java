@@ -106,8 +106,8 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return a copy of this instance that takes all its claims as children of the given claim} The copy is not blocked by that parent
-     * claim or by the parent's ancestors. If the parent claim is lost, its child claims are lost too.
+     * {@return a copy for work that you do while you hold the given claim} Each claim taken through the copy is a child of that
+     * <em>parent</em> claim. Neither the parent nor its ancestors block a child. If the parent is lost, its children are lost too.
      * @param claim a claim that the caller holds
      */
     public Claims under(HeldClaim claim) {

@@ -57,8 +57,8 @@ public final class HeldClaim implements AutoCloseable {
     /**
      * Throws unless the claim {@linkplain #isHeld() is held}. Call it before each write of your own.
      *
-     * @throws ClaimException if the claim has expired, was revoked or was closed, if an earlier conflicting claim is live, or if the claims
-     *     topic has lost the claim's record
+     * @throws ClaimException if the claim has expired, was revoked or was closed, if the claims topic has lost the claim's record, or if an
+     *     older conflicting claim is live again, for example because its holder renewed it after it had expired
      */
     public void requireHeld() {
         loss().ifPresent(loss -> {

@@ -45,7 +45,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  * groups.apply(plan).throwIfIncomplete();
  * }</pre>
  *
- * <p>A change that times out is reported as a failure, but may still take effect when {@code __consumer_offsets} accepts writes again.
+ * <p>A change can time out, for example while {@code __consumer_offsets} does not accept writes. The change is then reported as a failure,
+ * but may still take effect later.
  *
  * <p>Requires Kafka 2.5 or later, except that removing static members works with Kafka 2.3 or later.
  *
@@ -92,14 +93,15 @@ public final class GroupChanges {
      * future or an offset outside the log. However, {@link ResetTarget.Current} and {@link ResetTarget.Offsets} may name an offset outside
      * the log if the group has already committed that offset. The plan then keeps the offset, and says so in a note.
      *
-     * <p>The plan counts how many offsets the group will skip or read again. For a partition without a committed offset, the count begins
-     * at the log start offset. A share group can acknowledge records out of order, and Kafka reports only how many records after the
-     * group's start offset are acknowledged. The count therefore begins at the group's start offset plus that number.
+     * <p>The plan counts how many offsets the group will skip or read again, from the group's position to the target. The position is the
+     * committed offset, or the log start offset if the partition has no committed offset. A share group has no single position, because it
+     * can acknowledge records out of order, and Kafka reports only how many are acknowledged, not which. The plan therefore estimates the
+     * position: a share group with start offset 100 that has acknowledged 5 later records counts as being at offset 105.
      *
      * <p>If the principal has {@code DESCRIBE} on the cluster, this method checks whether a DENY ACL hides any topics from the principal.
-     * The group's offsets in hidden topics are not reset, and the plan includes a note about those topics. If the cluster has such an ACL
-     * or sets {@code allow.everyone.if.no.acl.found}, the check has to fetch all topics and their ACLs from the brokers, which makes
-     * planning slower. The check is skipped if the request names its topics or partitions.
+     * The group's offsets in hidden topics are not reset, and the plan includes a note about those topics. Planning can be slower if any
+     * DENY ACL covers {@code DESCRIBE} on a topic, or if the cluster sets {@code allow.everyone.if.no.acl.found}. The check is skipped if
+     * the request names its topics or partitions.
      *
      * @param request the group and its target offsets
      * @return the plan, with its changes and every problem that prevents it from being applied
@@ -114,7 +116,8 @@ public final class GroupChanges {
      * This method does not contact the cluster. If the plan is outdated, {@link #apply} later refuses it and reports what has changed.
      *
      * <p>If the plan's only problem was that the group had members, you can restore the plan and apply it once the members have stopped.
-     * The members may have consumed more records in the meantime. If the plan rewinds the group, the group rereads those records too. If
+     * The members may have committed further offsets in the meantime. {@link #apply} normally refuses a plan whose committed offsets have
+     * changed, but accepts this progress in two cases. If the plan rewinds the group, the group also rereads the newly consumed records. If
      * the plan only skips forward, the group keeps every committed offset that is already past the target offset.
      *
      * @param json the result of {@link ResetPlan#toJson()}

@@ -48,8 +48,9 @@ public final class CopyResult implements OperationResult {
 
     /**
      * Returns the offsets at which the copy can resume. To resume, pass them to {@link RecordQuery#fromOffsets}. After a failed write,
-     * resuming at these offsets may repeat records that were in flight. If a partition could not be read when the copy started, the map
-     * includes that partition only if the copy's {@code RecordQuery} specifies a start offset for that partition.
+     * resuming at these offsets may repeat records that were in flight. A partition that could not be read when the copy started is missing
+     * from the map, unless the copy's query gave its start offset. Before you resume, add an offset for any missing partition, because
+     * {@code fromOffsets} needs one for every selected partition.
      *
      * @return the first unprocessed offset of each source partition. An offset is processed if its record was copied, was filtered out by
      *     the query, or was skipped and reported in {@link #gaps()}
@@ -64,9 +65,11 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
-     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures. If
-     * the target topic is known to be compacted, the list also has an entry when the copy cannot determine the newest record of a key. This
-     * happens, for example, if a key occurs in several source partitions with the same timestamp. The target may then keep an older value.
+     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures.
+     *
+     * <p>A compacted target topic keeps only the last record that is written for each key. If the copy cannot tell which source record of a
+     * key is the newest, the target may therefore keep an older value. This happens, for example, if a key occurs in several source
+     * partitions with the same timestamp. If the target is known to be compacted, the list also reports this risk.
      */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();

@@ -45,8 +45,8 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  * }</pre>
  *
  * <p>Reading needs {@code DESCRIBE} on the cluster, and changes need {@code ALTER}. A risky change needs your consent, which you pass as an
- * {@link AccessConsent} or a {@link Risk}. Quorate reads the broker configs to check whether certain risks apply. Without
- * {@code DESCRIBE_CONFIGS} on the cluster, Quorate assumes that those risks apply, so more changes need consent. Password operations need
+ * {@link AccessConsent} or a {@link Risk}. Some risks depend on broker configs, such as {@code allow.everyone.if.no.acl.found}. Without
+ * {@code DESCRIBE_CONFIGS} on the cluster, Quorate cannot rule those risks out, so more changes need consent. Password operations need
  * Kafka 2.7 or later, or 3.5 or later in KRaft mode.
  *
  * <p>Every method that calls the cluster throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted.
@@ -127,8 +127,9 @@ public final class AccessOperations {
 
     /**
      * Plans to add ACLs. Changes nothing. Adding a DENY needs consent to {@link Risk#AVAILABILITY} for the ACL's principal. A resource
-     * without ACLs may be open to everybody ({@code allow.everyone.if.no.acl.found}). Adding the first ACL to such a resource needs the
-     * same consent, because it may lock out all other principals.
+     * without ACLs may be open to everybody ({@code allow.everyone.if.no.acl.found}). The first ACL on an open resource may lock out all
+     * other principals, so adding it also needs consent to {@code AVAILABILITY}. Give that consent for the new ACL's principal, not for the
+     * principals that may be locked out.
      *
      * @param acls the ACLs, for example those of an {@link io.quorate.access.AccessGrant}
      * @param consents the risks that you accept
@@ -141,9 +142,8 @@ public final class AccessOperations {
 
     /**
      * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for the ACL's
-     * principal, because someone may have added the ACL deliberately. For each combination of principal and resource that you pass, at
-     * least one of the given ACLs must exist in the cluster. Otherwise, applying the plan reports a failure, so that a misspelled name is
-     * not mistaken for revoked access.
+     * principal, because someone may have added the ACL deliberately. The given ACLs are grouped by principal and resource. If no ACL of a
+     * group exists in the cluster, applying the plan reports a failure, so that a misspelled name is not mistaken for revoked access.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept

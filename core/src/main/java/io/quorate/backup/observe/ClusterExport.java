@@ -224,7 +224,8 @@ public final class ClusterExport {
          * Sets the time limit for looking up the record timestamps at committed offsets. Timestamps that are not found in time are listed
          * in {@link ClusterBackup#gaps()}. Default: 1 minute.
          *
-         * @param patience the time limit; if it is zero, the backup omits the timestamps and the partitions' offset ranges
+         * @param patience the time limit. Zero skips the lookups: the backup then has neither the timestamps nor the log start and end
+         *     offsets that are otherwise stored with each committed offset
          * @return this builder
          * @throws IllegalArgumentException if it is negative
          */

@@ -212,7 +212,8 @@ public final class RestoreOptions {
          * Accepts the risks of one step, so that the step is applied instead of refused. The refusal message shows the arguments to pass.
          * Calls are cumulative, and an unnecessary call has no effect.
          *
-         * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code configs of topic orders retention.ms}
+         * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code "configs of topic orders retention.ms"} for
+         *     the step that restores {@code retention.ms} of the topic {@code orders}
          * @param risks the accepted risks; the step stays refused if it has a risk that is not accepted
          * @return this builder
          */

@@ -47,9 +47,15 @@ import org.apache.kafka.common.TopicPartition;
  * that {@code DESCRIBE} permission, the coordinators may hide a transaction. A transaction that is open in a partition but that no
  * coordinator lists is then reported as {@code UNKNOWN}, not as hanging.
  *
- * <p>If a missing ACL prevents a read, the result includes a {@link Gap} that describes the failed read. There is one exception, which
- * applies only if {@link Builder#openFor} is not set. The gap is omitted if record timestamps, which need only {@code DESCRIBE} on the
- * topic, show that the open transactions are younger than {@link #LONGER_THAN_ALLOWED} and so would not be reported anyway.
+ * <p>If a missing ACL prevents a read, the result includes a {@link Gap} that describes the failed read. However, transactions that are too
+ * young to be reported need not cause a gap. Even without {@code READ}, the search can check their age with an offset lookup by timestamp,
+ * which needs only {@code DESCRIBE} on the topic. The gap is omitted if all of the following hold:
+ *
+ * <ul>
+ *   <li>The lookup shows that the affected transactions are younger than {@link #LONGER_THAN_ALLOWED}.
+ *   <li>The search has found no other transaction to report.
+ *   <li>{@link Builder#openFor} is not set.
+ * </ul>
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */

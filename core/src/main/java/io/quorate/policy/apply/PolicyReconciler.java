@@ -92,7 +92,7 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Creates a plan from an earlier report, and omits steps that brokers would reject. Changes nothing in the cluster.
+     * Creates a plan from an earlier report, and omits topic steps that brokers would reject. Changes nothing in the cluster.
      *
      * @param report the report from {@link #observe}
      * @param mode the allowed changes
@@ -106,10 +106,10 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Validates and explains the plan that {@link #plan(PolicyReport, Mode, PolicyConsents)} creates. Use this method to check a pull
-     * request that changes the policy. Brokers validate the steps for topics and quotas if the principal is authorized to make those
-     * changes. Otherwise, the steps are checked locally against Apache Kafka's rules, and the returned report marks them as checked
-     * locally. Changes nothing in the cluster.
+     * Creates a plan as {@link #plan(PolicyReport, Mode, PolicyConsents)} does, and returns a report that explains the plan and also shows
+     * the changes that brokers would reject. Use this method to check a pull request that changes the policy. Brokers validate the steps
+     * for topics and quotas if the principal is authorized to make those changes. Otherwise, the steps are checked locally against Apache
+     * Kafka's rules, and the returned report marks them as checked locally. Changes nothing in the cluster.
      *
      * @param report the report from {@link #observe}
      * @param mode the allowed changes

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. The default is {@code DurabilityPolicy.builder().build()}. It requires three controllers. For all topics, including
  * internal topics, it requires three replicas and {@code min.insync.replicas=2}.
  *
- * <p>A plan lists the steps that make a cluster meet the policy. If a plan retires (permanently removes) a node or raises the default
- * {@code min.insync.replicas}, it affects all topics, so it is refused unless Quorate can confirm that the principal may describe every
- * topic. Any other plan changes only the topics that the principal may describe. If the policy might apply to a topic that is hidden from
- * the principal, the {@link DurabilityChecklist} reports that the policy is not met.
+ * <p>A plan lists the steps that make a cluster meet the policy. Retiring (permanently removing) a node or raising the default
+ * {@code min.insync.replicas} can also affect topics that are hidden from the principal. A plan with either step is therefore refused
+ * unless Quorate can confirm that the principal may describe every topic. Any other plan changes only the topics that the principal may
+ * describe. If the policy might apply to a topic that is hidden from the principal, the {@link DurabilityChecklist} reports that the policy
+ * is not met.
  *
  * <p>Planning needs read access to the broker configs and, with KRaft, the quorum. With ZooKeeper, a plan has no quorum steps.
  */
@@ -237,7 +238,7 @@ public final class DurabilityPolicy {
         /**
          * Lets these brokers receive replicas and leadership even if their retention or cleanup policy deletes records that the current
          * leader keeps. If a plan would lose records on these brokers, the plan is accepted with a warning. By default, the loss is not
-         * allowed on any broker. This setting is stored with the plan.
+         * allowed on any broker. A plan that is restored from JSON keeps this permission.
          *
          * @param brokers their node ids
          * @return this builder

@@ -40,7 +40,8 @@ public final class ReassignmentPlanner {
      *
      * <p>Each replica uses the retention settings of its own broker, unless the topic overrides them. A new replica can therefore delete
      * records that the leader keeps. If a receiving broker has stricter settings than the leader, this method only adds a warning, because
-     * a cluster state does not show the age of the records. Before it moves replicas, Quorate checks whether records would be deleted.
+     * a cluster state does not show the age of the records. The age is checked later: before {@link io.quorate.reassignment.Reassignments}
+     * moves replicas for the plan, it checks whether records would be deleted.
      *
      * @param state the observed brokers, topics and ongoing reassignments. Log dirs are also required, unless the goal only changes
      *     leaders. Topic configs are required if the goal changes the replication factor

@@ -142,14 +142,16 @@ public final class DeliveryCheck {
      * Submits items with a call that returns a future, such as {@code KafkaTemplate.send} or {@code Producer.send}. An item is accepted
      * when its future completes normally.
      *
-     * <p>If the future yields {@code RecordMetadata} or Spring's {@code SendResult}, the check keeps up to 32 items per key in flight, to
-     * reveal a producer that reorders them. If the future yields another type and {@link #application} is set, the check first sends a
-     * trial burst of items without any fault. If the burst reaches the output in order, the check then keeps several items per key in
-     * flight. In all other cases, an item is submitted only after the previous item with the same key has completed.
+     * <p>To reveal a producer that reorders records, the check keeps up to 32 items per key in flight if the future yields
+     * {@code RecordMetadata} or Spring's {@code SendResult}. With any other result type, the check cannot assume that your call preserves
+     * the order of in-flight items, so it submits one item per key at a time. If {@link #application} is set, however, the check tests the
+     * order with a burst of items before the first fault. If the burst reaches the output in order, the check goes on with up to 32 items
+     * per key in flight.
      *
-     * <p>If the input sends from a thread pool, the pool itself can swap two items of the same key that are in flight together. Before the
-     * first fault, the check reports such a swap only if the two records were created more than 250 ms apart. From the first fault on, the
-     * check ignores such swaps, because any thread pool can reorder its sends during a fault.
+     * <p>If your call hands items to a thread pool, the pool can swap two in-flight items of a key before the producer sees them. The check
+     * recognizes a swap by the pool from the timestamps in the {@code RecordMetadata}: the earlier item has the later timestamp. Before the
+     * first fault, a difference of up to 250 ms is tolerated as thread scheduling, and a larger one is reported as reordering. From the
+     * first fault on, swaps by the pool are ignored, because any thread pool can reorder its sends during a fault.
      *
      * @param input the call, which is made from one thread per key
      * @return this
@@ -276,8 +278,9 @@ public final class DeliveryCheck {
     /**
      * Lets the check run the application as a child process. The check starts the process, kills it with SIGKILL while it is working, and
      * restarts it. The check also restarts an application that exits by itself after the first fault. The process is terminated at the end,
-     * even if the check fails. The application must store its output outside its own process. The input may accept items before the
-     * application has finished starting; these items must also reach the output.
+     * even if the check fails. The application must store its output outside its own process. The check can submit items while the
+     * application is still starting. If those items are accepted, for example by an input topic, they count like any other item and are
+     * reported if lost.
      *
      * <p>After an exit, the application's consumers can hold their partitions until their sessions expire. To avoid this delay, the check
      * removes them from their groups, but only if the test {@linkplain TestCluster#isOwn() owns the cluster} (it started the cluster and
@@ -301,10 +304,12 @@ public final class DeliveryCheck {
      * <code>${quorate.instance}</code>. If either instance exits, or the new instance joins no group, the check falls back to stopping and
      * starting the application, and the report says so.
      *
-     * <p>While both instances run, the new one may stay idle, but the old one must keep working. The check fails if the output stalls for 8
-     * seconds plus {@link #timeout}, unless the rebalance has ended and the old instance has caught up on its partitions. If the instances
-     * share a {@code group.instance.id}, the new one replaces the old one without a rebalance, and the report states that the handover of
-     * partitions was not tested.
+     * <p>While both instances run, the old one has to keep working: if the output stalls for 8 seconds plus {@link #timeout}, the check
+     * fails instead of restarting the application. The new instance, however, may be an idle standby, so items can wait in its partitions.
+     * A stall is therefore allowed if the rebalance has ended and the old instance has caught up on its own partitions.
+     *
+     * <p>If the instances share a {@code group.instance.id}, the new one replaces the old one without a rebalance, and the report states
+     * that the handover of partitions was not tested.
      *
      * @return this
      */
@@ -315,10 +320,12 @@ public final class DeliveryCheck {
 
     /**
      * Adds an outage of a dependency, such as the application's database. The check stops the dependency and keeps submitting items. The
-     * outage has two parts. First, the check waits for the application to stop retrying and give up on an item, for at most 20 seconds or
-     * {@link #faultDuration}, whichever is longer. Then the dependency stays down for at least another {@link #faultDuration}, whether or
-     * not the application gave up. If the application does not resume its work after the outage, the check restarts the application. The
-     * dependency is started again even if the check fails.
+     * dependency is started again even if the check fails. If the application does not resume its work after the outage, the check restarts
+     * the application (see {@link #timeout}).
+     *
+     * <p>To test what happens when the application runs out of retries, the check first waits for the application to give up on an item,
+     * for example by committing the item's offset or by exiting. This wait lasts at most 20 seconds or {@link #faultDuration}, whichever is
+     * longer. Whether or not the application gave up, the dependency then stays down for at least another {@link #faultDuration}.
      *
      * @param name the name of the dependency in the report
      * @param stopHook makes the dependency unavailable
@@ -341,8 +348,9 @@ public final class DeliveryCheck {
      * crash, a restart through these hooks preserves in-memory state such as buffers and caches. The check then cannot show that the
      * application survives a crash, so {@link DeliveryReport#assertConclusive} fails. Prefer {@link #application}.
      *
-     * <p>If the input reports offsets, as {@link #inputTopic} does, the report says whether the application committed offsets before their
-     * items reached the output. Such a commit is a bug, unless the application has stored the items, for example in an outbox.
+     * <p>The report says whether the application committed an item's offset before the item reached the output. Such a commit is a bug,
+     * unless the application has stored the item, for example in an outbox. To detect these commits, the check needs the items' offsets:
+     * use {@link #inputTopic}, or {@link #inputAsync} with a future that yields {@code RecordMetadata} or {@code SendResult}.
      *
      * @param stopHook stops the application, or at least its consumers
      * @param startHook starts the application again
@@ -446,14 +454,16 @@ public final class DeliveryCheck {
      * timeout also limits how long the first items may take to reach the output. If you set neither this timeout nor {@link #application},
      * that limit is 30 seconds.
      *
-     * <p>After the following faults, the check restarts an application that delivers no items for a certain time:
+     * <p>An application may react to an error by stopping its work, so after some faults the check restarts a stalled application, as a
+     * liveness probe would. How long the check waits for output before the restart depends on the fault:
      *
      * <ul>
-     *   <li>Failed sends: 8 seconds.
-     *   <li>{@link DeliveryFault#BELOW_MIN_ISR}, or a redeployment with a second instance: 8 seconds plus the timeout, so that the
-     *       application can retry. If a consumer has left its group, the time is only 8 seconds.
-     *   <li>The outage of a dependency: 8 seconds if {@link #application} is set and the faults include
-     *       {@link DeliveryFault#RESTART_APPLICATION}. Otherwise, the same time as after {@code BELOW_MIN_ISR}.
+     *   <li>After {@link DeliveryFault#FAILED_SENDS}, it waits 8 seconds.
+     *   <li>After {@link DeliveryFault#BELOW_MIN_ISR}, the outage of a {@link #dependency}, or a redeployment with a second instance, it
+     *       waits 8 seconds plus the timeout, because the application may be waiting to retry. If any consumer group has fewer members than
+     *       before the fault, the check assumes that the application has stopped instead, and waits only 8 seconds.
+     *   <li>After the outage of a dependency, it also waits only 8 seconds if the test crashes the application anyway, that is, if
+     *       {@link #application} is set and the faults include {@link DeliveryFault#RESTART_APPLICATION}.
      * </ul>
      *
      * @param duration a positive duration
