@@ -27,19 +27,21 @@ import org.apache.kafka.common.acl.AclBinding;
  *
  * <p>Quorate attaches hidden data to the list object that {@link #steps()} returns: the ACLs that the cluster should end up with, and the
  * risks that you accepted (your {@linkplain AccessConsent consents}). A filtered or copied list lacks this data. If you construct a plan
- * from such a list, {@link #waiting} assumes that the steps describe the whole intended change, and that you have given every consent.
+ * from a list without the data, the safety check before each write ({@link #waiting}) is weaker: it takes the result of your steps as the
+ * intended ACLs, and treats every risk as accepted.
  *
- * <p>While the plan is being applied, a principal must not gain any permission that the policy does not declare. This rule takes wildcard
- * principals and hosts, prefixes and implied operations into account. The rule is checked during planning, and again before each write:
+ * <p>Quorate orders the steps so that no principal gains, even temporarily, a permission that the policy does not declare. Wildcard
+ * principals and hosts, prefixes and implied operations count too. The following rules are checked during planning and before each write:
  *
  * <ul>
- *   <li>If the policy declares DENY ACLs that restrict a new ALLOW, those DENY ACLs must exist before the ALLOW is created.
- *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, the new ACLs must exist before the old ALLOW is removed. If any ACL of
+ *   <li>If the policy declares DENY ACLs that restrict a new ALLOW, the ALLOW is created only after those DENY ACLs exist.
+ *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, the old ALLOW is removed only after the new ACLs exist. If any ACL of
  *       the plan cannot be created, no ACL is removed.
- *   <li>If the policy declares DENY ACLs that replace an old DENY, the new ACLs must exist before the old DENY is removed. Any undeclared
- *       ALLOW that the old DENY restricts must be removed first. If such an ALLOW is on a resource that the policy does not
- *       {@linkplain io.quorate.topic.Ownership manage exclusively}, the old DENY stays, and is reported as undeclared. If you want to keep
- *       that DENY, declare it in the policy. If you want that DENY to be removed, declare an ALLOW for the denied access.
+ *   <li>If the policy declares DENY ACLs that replace an old DENY, the old DENY is removed only after the new ACLs exist.
+ *   <li>Removing a DENY lets the ALLOW ACLs that it restricts take effect, so the plan first removes those that are undeclared. However,
+ *       the plan cannot remove an ALLOW on a resource that the policy does not {@linkplain io.quorate.topic.Ownership manage exclusively}.
+ *       In that case the DENY stays too, and is reported as undeclared. To keep the DENY, declare it in the policy. To have it removed,
+ *       declare an ALLOW for the denied access.
  *   <li>If {@code allow.everyone.if.no.acl.found} is set or cannot be read, a resource without ACLs may be open to everyone. The last
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If the policy declares
  *       no ACL for the resource, the removal needs an {@link AccessConsent} that names the resource and accepts {@link Risk#UNKNOWN_OWNER}.

@@ -53,8 +53,10 @@ public record ClusterBackup(
         Observed<Map<String, GroupBackup>> groups,
         AccessBackup access) {
     /**
-     * The kinds of data that a backup omits. Each backup file repeats this list. Share groups and Streams groups are listed here, but
-     * Quorate can back them up. If a backup contains a group of either type, the list in its file mentions neither type.
+     * The kinds of data that a backup omits. Each backup file repeats this list.
+     *
+     * <p>Although the last entry names share groups and Streams groups, {@link io.quorate.backup.observe.ClusterExport} does back them up.
+     * If a backup contains at least one share group or Streams group, that entry in its file names only the groups of Connect workers.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",

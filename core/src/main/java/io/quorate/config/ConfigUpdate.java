@@ -55,8 +55,8 @@ public final class ConfigUpdate {
 
     /**
      * Sets a config that brokers do not describe, such as a plug-in's config. The key's spelling is not checked, and the value is treated
-     * as sensitive. Unlike {@link #set}, this method does not cause a risk to be reported merely because Quorate does not recognize the
-     * config. Known risks are still reported, and you must accept them in {@link Configs#apply}.
+     * as sensitive. If Quorate does not know a topic config, {@link #set} leads to a reported risk of data loss; this method does not.
+     * Known risks are still reported, and you must accept them in {@link Configs#apply}.
      *
      * @param key the key
      * @param value the value

@@ -74,7 +74,8 @@ public final class ElectionResult implements OperationResult {
 
     /**
      * {@return the elections that were refused, failed or could not be confirmed} Before an unclean election, Quorate moves the chosen
-     * replica to the front of the replica list if needed. A partition whose replica order is not restored afterwards is also a failure.
+     * replica to the front of the replica list if needed, and it restores the original order afterwards. If Quorate could not restore the
+     * order of a partition, that partition is listed here too.
      */
     public List<Gap> failures() {
         return failures;

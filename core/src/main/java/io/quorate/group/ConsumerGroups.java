@@ -42,7 +42,8 @@ import org.apache.kafka.clients.admin.Admin;
  *       {@link PartitionLag.NoCommit}, because the group's starting offset is unknown.
  *   <li>Kafka omits the groups that the principal is not authorized to describe. It also omits committed offsets in topics that the
  *       principal is not authorized to describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap. However, this
- *       class cannot detect the omission if one ACL allows all names and a DENY ACL hides individual groups or topics.
+ *       class cannot detect the omission if the principal has an ALLOW ACL on the wildcard resource ({@code *}), and a DENY ACL hides
+ *       individual groups or topics.
  * </ol>
  *
  * <p>This class needs Kafka 2.4 or later. On ZooKeeper-based clusters before Kafka 3.8, and on KRaft clusters before 3.3, offsets are

@@ -230,8 +230,8 @@ public final class ClusterObserver {
         /**
          * Declares that the principal is authorized to describe every topic. The observer cannot verify this if the principal lacks
          * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. In those cases, operations that could harm a hidden
-         * topic refuse to run unless you call this method. If the observer detects that ACLs hide a topic, it reports that topic even if
-         * you call this method.
+         * topic refuse to run unless you call this method. If the observer finds a topic that ACLs hide,
+         * {@link ClusterState#topicVisibility()} lists that topic as hidden even if you call this method.
          *
          * @return this builder
          */

@@ -15,15 +15,17 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether clients can cut over from a source cluster to its mirror. The check sends no requests to Kafka, so you must first read
- * both clusters with {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that it needs
- * could not be read.
+ * Decides whether clients can cut over from a source cluster to its mirror, the target. The check sends no requests to Kafka, so you must
+ * first read both clusters with {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that
+ * it needs could not be read.
  *
  * <p>Offsets differ between the clusters, so the check compares the timestamps of the records that a group would read next on each cluster.
- * The mirror's record must not be newer than the source's record, and may be older by at most {@link Builder#repeatBudget}. The check
- * assumes that timestamps within a partition never go backwards by more than that duration. The group must also have at least as many
- * records left to read on the mirror as on the source. In a compacted or transactional topic, records cannot be counted. If such a topic
- * has equal or out-of-order timestamps, the check may not notice that a group would skip records. Immutable and thread-safe.
+ * A group passes only if the target's record is not newer than the source's, and is older by at most the {@linkplain Builder#repeatBudget
+ * repeat budget} (1 minute by default). The check assumes that a partition's timestamps never go backwards by more than the repeat budget.
+ *
+ * <p>The group also needs at least as many records left to read on the target as on the source. In a compacted or transactional topic,
+ * offsets do not give the number of records, so only the timestamps are compared. If that topic has equal or out-of-order timestamps, the
+ * check may not notice that a group would skip records. This class is immutable and thread-safe.
  */
 public final class CutoverCheck {
     /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */

@@ -17,7 +17,8 @@ import java.util.OptionalInt;
  *
  * <ol>
  *   <li>A Compose file is checked together with its override file, and all Kubernetes manifests are checked together. Each properties file
- *       is assumed to describe one machine. Files that list the same voters or the same ZooKeeper ensemble form one cluster.
+ *       describes one node, which is assumed to have a machine to itself. Files that list the same voters or the same ZooKeeper ensemble
+ *       form one cluster.
  *   <li>Each Kafka service or pod is checked as one node. The node has the properties that its image derives from variables or reads from a
  *       mounted file.
  *   <li>Values that are not in the files (secrets, shell variables, files that were not passed) are unknown, and are never
@@ -26,16 +27,23 @@ import java.util.OptionalInt;
  *       {@link LintReport#isClean()} then returns {@code false}.
  * </ol>
  *
- * <p>The linter splits the services of a Compose file into clusters by the controllers or the ZooKeeper ensemble that they use. Each
- * cluster must include a controller or use ZooKeeper, and each KRaft node must list its voters. Unless each cluster has its own cluster id,
- * each node must also set {@code offsets.topic.replication.factor}, and its cluster must have enough brokers for the configured replication
- * factors and min ISR. If any of these conditions fails, the linter assumes that the split is a mistake. It then checks all Kafka services
- * in the file as one cluster, and reports the resulting conflicts, such as different voter lists, as errors.
+ * <p>A Compose file may define several clusters, so the linter groups its Kafka services by the controllers or the ZooKeeper ensemble that
+ * they use. Because a mistake in a voter list can also split the services, the linter treats the groups as separate clusters only if:
+ *
+ * <ul>
+ *   <li>each group includes a controller or uses ZooKeeper;
+ *   <li>each KRaft node lists its voters; and
+ *   <li>either each group has its own cluster id, or every node sets {@code offsets.topic.replication.factor} and each group has enough
+ *       brokers for its configured replication factors and min ISR.
+ * </ul>
+ *
+ * <p>Otherwise, the linter checks all Kafka services in the file as one cluster, and reports the resulting conflicts, such as different
+ * voter lists, as errors.
  *
  * <p>The linter reports a problem with ports or node placement only if the files prove the mistake. For example, {@link LintRule#K05}
- * reports a voter whose port is missing from its Kubernetes Service only if the Service is defined in the files and is not headless. If a
- * properties file puts several voters on one machine, {@link LintRule#K08} reports only a warning, because that layout is usual for
- * development.
+ * reports a voter whose port is missing from its Kubernetes Service only if the Service is defined in the files and is not headless. If the
+ * voter list in a properties file has several voters on the same host, {@link LintRule#K08} reports only a warning, because that layout is
+ * usual for development.
  *
  * <p>{@link LintRule#K09} reports a listener that is advertised as {@code localhost} on a port that Compose does not publish. This check
  * applies only if Compose publishes the port of at least one listener in the cluster, and the affected broker has no other listener that is

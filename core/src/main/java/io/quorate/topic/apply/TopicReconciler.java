@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <ol>
- *   <li>The reconciler describes the declared topics by name, which distinguishes missing, denied and unreachable topics.
+ *   <li>The reconciler asks for each declared topic by name, so it can tell whether a topic is missing, denied or unreachable.
  *   <li>It plans steps according to the {@link Mode} and the {@linkplain TopicConsent risks that you accept}. No topic is ever deleted or
  *       recreated.
  *   <li>It refuses a step if its topic has changed since planning. Brokers accept or reject each topic separately.
@@ -66,24 +66,25 @@ import org.slf4j.LoggerFactory;
  * hide other topics, its {@link TopicReport} says so in a "Not checked" line. Hidden topics do not cause a check to fail.
  *
  * <p>A new topic that declares neither a replication factor nor a min ISR gets three replicas and {@code min.insync.replicas=2}, or the
- * cluster's defaults if those are higher. If there are enough brokers, it gets at least one replica more than its min ISR. On a cluster
- * with one or two brokers, the topic gets one replica on each broker and the default min ISR. The broker count excludes controllers. It
- * includes stopped brokers, except in ZooKeeper mode.
+ * cluster's defaults if those are higher. On a cluster with one or two brokers, the topic gets one replica on each broker and the default
+ * min ISR. If the reconciler chooses the replication factor and there are enough brokers, it chooses at least min ISR + 1. For example, a
+ * declared or default min ISR of 3 leads to at least four replicas. The broker count excludes controllers. It includes stopped brokers,
+ * except in ZooKeeper mode.
  *
  * <p>If the cluster rejects a value that the reconciler chose for a new topic, the cluster's default is used instead. The result names the
  * chosen values. These values do not become part of the policy, so later checks do not enforce them.
  *
  * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request to create a topic with one partition. That request
  * counts against a controller mutation quota. If the cluster has dedicated controllers, the response does not reflect a min ISR that is set
- * only on the brokers. To read that value, the reconciler needs {@code DESCRIBE_CONFIGS} on the cluster. If the defaults cannot be read,
- * the reconciler sets no min ISR, so the new topic inherits the default. The topic then gets one replica on each broker if the cluster has
- * up to three brokers, and the default replication factor otherwise.
+ * only on the brokers. To read that value, the reconciler needs {@code DESCRIBE_CONFIGS} on the cluster. If neither that request nor a
+ * broker's configs reveal the defaults, the reconciler sets no min ISR, so the new topic inherits the default. The topic then gets one
+ * replica on each broker if the cluster has up to three brokers, and the default replication factor otherwise.
  *
- * <p>During a reassignment, the reconciler compares the declaration with the target replication factor, and adds no partitions. Without
- * {@code DESCRIBE} on the cluster, it cannot list reassignments. If a partition then has more replicas than declared and a replica is out
- * of sync, the replication factor is reported as not verified. Even with that ACL, a broker may still report the old replicas of a
- * reassignment that has just completed. So if a partition has more replicas than declared and an out-of-sync replica on a running broker,
- * the reconciler rereads the topic for up to 5 s before it reports a drift.
+ * <p>While a topic is being reassigned by any client, the reconciler adds no partitions to it, and compares the declared replication factor
+ * with the one that the topic will have afterwards. Without {@code DESCRIBE} on the cluster, the reconciler cannot list reassignments. If a
+ * partition then has more replicas than declared and a replica is out of sync, the replication factor is reported as not verified. Even
+ * with that ACL, a broker may still report the old replicas of a reassignment that has just completed. So if a partition has more replicas
+ * than declared and an out-of-sync replica on a running broker, the reconciler rereads the topic for up to 5 s before it reports a drift.
  *
  * <p>The risk of a config change can depend on defaults that the topic inherits, and brokers can have different defaults. The reconciler
  * therefore reads the defaults of each broker, including synonyms such as {@code log.retention.hours}. These cases are special:
@@ -91,10 +92,10 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A stopped broker is assumed to have the defaults of the other brokers. However, if all replicas of a partition are on stopped
  *       brokers, the reconciler assumes the worst case: the unknown default has the value that makes the planned change riskiest.
- *   <li>In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler uses the inherited values that one broker
- *       reports with the topic's configs.
- *   <li>If a step removes an override, the topic falls back to the broker default. The reconciler assumes the worst case for that default,
- *       unless it can read the configs of all brokers that host the topic.
+ *   <li>In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler does not read each broker's defaults. It
+ *       relies on the inherited values in the topic's configs, which come from a single broker.
+ *   <li>If a step removes an override, the topic falls back to the broker default. For this step, even a start-up check tries to read the
+ *       default on all brokers that host the topic. If that fails, the reconciler assumes the worst case.
  * </ul>
  */
 public final class TopicReconciler {
@@ -186,10 +187,10 @@ public final class TopicReconciler {
      * brokers validate only a sample of the new topics: one topic for each combination of replication factor and configs, with its
      * partition count reduced to one.
      *
-     * <p>If the principal is read-only or throttled, or the brokers do not respond, the method checks Apache Kafka's rules locally. Added
-     * partitions are always checked locally, against the number of brokers and the KRaft controller's limit of 10,000 partitions in one
-     * operation. A step that was not fully validated stays in the plan. {@code apply} does not validate first, because brokers run the same
-     * checks on the write itself.
+     * <p>If the principal is read-only or throttled, or the brokers do not respond, the method checks Apache Kafka's rules locally. A step
+     * that adds partitions is always checked locally: the cluster needs enough brokers for the topic's replication factor, and the step may
+     * add at most 10,000 partitions (the KRaft controller's limit). A step that was not fully validated stays in the plan. {@code apply}
+     * does not validate first, because brokers run the same checks on the write itself.
      *
      * @param report the report from {@link #observe}
      * @param mode the allowed changes
@@ -250,9 +251,11 @@ public final class TopicReconciler {
      *
      * <p>The risk of a step can depend on other configs and on broker defaults. If one of those configs or defaults has changed, the step
      * is also refused. Adding partitions to a compacted topic requires consent to {@code DATA_LOSS}. If a topic has become compacted since
-     * planning and you did not give that consent, the step that adds partitions is refused. If you build your own plan from a copy or a
-     * part of {@link TopicChanges#steps()}, this method skips the check for compaction, because only the original list of steps records
-     * which topics need this check.
+     * planning and you did not give that consent, the step that adds partitions is refused.
+     *
+     * <p>To detect that a topic has become compacted, this method needs hidden data that is attached to the list object that
+     * {@link TopicChanges#steps()} returns. A copied or filtered list lacks this data, so a plan that you build from one adds the
+     * partitions even if the topic is now compacted.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan has no {@linkplain TopicChanges#leftOut() unfixed violations}
@@ -288,7 +291,8 @@ public final class TopicReconciler {
      * @param timeout the time limit for the whole check
      * @return the result, which may have warnings
      * @throws io.quorate.topic.TopicsViolatedException if a difference would harm the application. With
-     *     {@link TopicPolicies#failingIfUnsafe()}, fewer differences count as harmful
+     *     {@link TopicPolicies#failingIfUnsafe()}, only a difference that leaves a topic unusable or less durable than declared counts as
+     *     harmful
      */
     @CanIgnoreReturnValue
     public StartUpResult require(TopicPolicies policies, Duration timeout) {
@@ -314,9 +318,10 @@ public final class TopicReconciler {
     }
 
     /**
-     * Checks the topics of an application that is starting, and makes the changes that the mode allows. The check reads only the declared
-     * topics and settings, so a producer's or consumer's ACLs are enough. Transient errors are retried within the timeout. To fail over
-     * from an unresponsive broker in time, the {@code Admin} client needs a {@code request.timeout.ms} of about a sixth of {@code timeout}.
+     * Checks the topics of an application that is starting, and makes the changes that the mode allows. The check normally reads only the
+     * declared topics and settings, and a producer's or consumer's ACLs are enough for these reads. Transient errors are retried within the
+     * timeout. To fail over from an unresponsive broker in time, the {@code Admin} client needs a {@code request.timeout.ms} of about a
+     * sixth of {@code timeout}.
      *
      * <p>On a busy machine, the client's wait for an unresponsive broker may last several times as long as {@code request.timeout.ms}. To
      * prevent this, set {@code metadata.recovery.rebootstrap.trigger.ms} (kafka-clients 4.0 or newer) to just under twice
@@ -462,8 +467,8 @@ public final class TopicReconciler {
 
         /**
          * Sets the replication throttle of each broker for reassignments. By default, there is no throttle. If the process is killed, the
-         * throttle stays on the brokers. You can then remove the throttle with {@code ThrottleJanitor}. If the {@linkplain #reassigner
-         * engine} ({@code TopicReplicas}) saved its progress in a journal, you can resume the reassignment instead.
+         * throttle stays on the brokers. You can then remove the throttle with {@code ThrottleJanitor}. If you passed a
+         * {@code TopicReplicas} with a journal (a log for crash recovery) to {@link #reassigner}, you can resume the reassignment instead.
          *
          * @param rate the rate in bytes per second; must exceed the produce rate of the reassigned topics times their new replication
          *     factor
@@ -509,8 +514,8 @@ public final class TopicReconciler {
         }
 
         /**
-         * Lets the reconciler take claims (expiring locks) when it changes replication factors. If not set, such changes are refused on a
-         * cluster on which claims are enabled.
+         * Lets the reconciler take claims (expiring locks on nodes) when it changes replication factors. If anyone has called
+         * {@link Claims#enable()} on the cluster, the reconciler can change replication factors only if you call this method.
          *
          * @param ofCluster the cluster's claims, from {@code Quorate.claims()}
          * @return this builder

@@ -40,9 +40,10 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>The partitions of all topics, including internal topics, get the replicas they lack. Existing replicas are kept.
  *   <li>The run waits until every replica is in the ISR.
  *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default. Raising it earlier would stop every
- *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, the cluster's default is left unchanged if
- *       the new {@code min.insync.replicas} would exceed the replication factor of new topics. Raising the default would make those topics
- *       reject {@code acks=all} writes.
+ *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, a topic with fewer replicas than its min ISR
+ *       rejects all {@code acks=all} writes. To protect topics that are created later, the run on those versions leaves the cluster's
+ *       default unchanged if the new value would exceed {@code default.replication.factor}, or {@code offsets.topic.replication.factor}
+ *       while {@code __consumer_offsets} does not exist yet.
  *   <li>If the policy was built with {@link DurabilityPolicy.Builder#exactly()}, the run lowers any {@code min.insync.replicas} above the
  *       policy's value. The run removes extra replicas only afterwards, because the reverse order would block producers.
  *   <li>Preferred leaders are spread over the brokers and then elected.
@@ -91,7 +92,8 @@ public final class DurabilityPlanner {
     /**
      * Plans the steps. Changes nothing. A topic without its own retention or cleanup settings inherits each broker's defaults, so a broker
      * that receives a replica might delete records that the leader keeps. {@code state} does not show whether any records are at risk, so
-     * this method only adds a note to the plan, and does not refuse the plan. Quorate checks the records before it starts the plan.
+     * this method only adds a note to the plan, and does not refuse the plan. When you start the plan, the executor reads the timestamps of
+     * the oldest records, and rejects the plan if records would be lost.
      *
      * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
      * @return the plan, which has problems if it cannot be run

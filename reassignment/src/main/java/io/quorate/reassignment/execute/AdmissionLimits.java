@@ -15,15 +15,21 @@ import java.util.Optional;
  * Limits on how much data a reassignment run copies at the same time. A run is one execution of a reassignment plan, and a move is the
  * reassignment of one partition. The limits affect load and speed, but not safety.
  *
- * <p>By default, a throttled run has extra limits for large replicas, because a copy never finishes if its share of the throttle is below
- * the partition's write rate. A replica is large if copying it at the full throttle takes at least two seconds. If the run's poll interval
- * is longer than two seconds, that interval is the threshold instead.
+ * <p>Concurrent copies share a broker's throttle, and a copy never finishes if its share is below the partition's write rate. By default, a
+ * throttled run therefore copies only a few large replicas at a time. A replica is large if it exceeds 1 MiB, and copying it would take at
+ * least two seconds even with the whole throttle to itself: at 10 MB/s, that is 20 MB or more. If the run's poll interval is longer than
+ * two seconds, that interval is the threshold instead. These extra limits apply to large replicas:
  *
- * <p>The run copies at most three large replicas to or from a broker at a time. With a throttle above 150 MB/s, the limit is instead one
- * large replica for each 50 MB/s. Running copies must also replicate newly produced records. While that traffic uses an eighth or more of a
- * broker's throttle, the run starts no further large copy on that broker. After starting a copy that needs a minute or more, the run
- * measures the partition's write rate for 15 s before it adds another large copy on the same brokers. Setting {@code replicasIntoBroker},
- * {@code replicasOutOfBroker}, {@code partitionsInFlight} or {@code bytesIntoBroker} turns these extra limits off.
+ * <ul>
+ *   <li>At most three are copied to or from a broker at a time. With a throttle above 150 MB/s, the limit is one for each 50 MB/s.
+ *   <li>A copy in progress also fetches the records that producers are still writing. As long as those records use an eighth or more of a
+ *       broker's throttle, the run starts no further large copy on that broker.
+ *   <li>After starting a copy that needs a minute or more, the run measures the partition's write rate for 15 s before it adds another
+ *       large copy on the same brokers.
+ * </ul>
+ *
+ * <p>Setting {@code replicasIntoBroker}, {@code replicasOutOfBroker}, {@code partitionsInFlight} or {@code bytesIntoBroker} turns these
+ * extra limits off.
  */
 public final class AdmissionLimits {
     private final Slots slots;

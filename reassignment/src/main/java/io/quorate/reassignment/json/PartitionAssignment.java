@@ -97,9 +97,10 @@ public final class PartitionAssignment {
      * Reads an assignment from a stream. The input is either plain JSON or the text that {@code kafka-reassign-partitions} prints when it
      * is run with {@code --generate} or {@code --execute}.
      *
-     * <p>From the tool's output, this method reads only the current assignment. If the output also contains a proposed assignment, a
-     * reassignment plan made from {@link #targets} warns that the proposal was ignored. If that plan would change nothing, the plan is
-     * refused instead, because you probably meant to apply the proposal. To read both assignments, use {@link GeneratedAssignments}.
+     * <p>From the tool's output, this method reads only the current assignment, so {@link #targets} returns that assignment even if the
+     * output also contains a proposed one. If you then plan a reassignment to these targets, the plan warns that the proposal was ignored.
+     * If the cluster already has the assignment, the plan is refused instead, because you probably meant to apply the proposal. To read
+     * both assignments, use {@link GeneratedAssignments}.
      *
      * @param in a stream in UTF-8, which is read to its end but not closed
      * @return the assignment

@@ -262,8 +262,8 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the quantity to balance. If the goal only moves data off brokers or disks that store too much
-         * ({@link ReassignmentGoal#relieves()}), the default is bytes. Otherwise, the default is {@link BalanceWeight#COUNT}.
+         * Sets the quantity to balance. If the goal only {@linkplain ReassignmentGoal#relieves() relieves overfull brokers or disks}, the
+         * default is {@link BalanceWeight#BYTES}. Otherwise, the default is {@link BalanceWeight#COUNT}.
          *
          * @param balance the weight
          * @return this builder

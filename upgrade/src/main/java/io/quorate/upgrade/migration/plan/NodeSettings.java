@@ -9,8 +9,9 @@ import java.util.Set;
  * The settings that a broker reports. For a secret, the broker reports only that a value is set.
  *
  * @param values effective values by key, without secrets. A migration to KRaft copies some settings, such as {@code num.partitions}, into
- *     the new controllers' properties files. For those settings, the map has the static or default value instead of a cluster-wide dynamic
- *     value. A dynamic value that was copied into a file would stay in effect after the dynamic config is deleted
+ *     the new controllers' properties files. For those settings, the map ignores a cluster-wide dynamic value, and has the static or
+ *     default value. Otherwise, the migration would write the dynamic value into the files, where it would stay in effect even if you later
+ *     deleted the dynamic config
  * @param inFile the keys in the broker's properties file, including those of secrets
  */
 public record NodeSettings(Map<String, String> values, Set<String> inFile) {
