@@ -17,8 +17,9 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
     }
 
     /**
-     * Returns a caller that is subject to ACLs. Quorate protects the permissions that this principal has on the cluster resource. If the
-     * ACLs do not allow the principal to alter the cluster, Quorate assumes that the principal is a super user.
+     * Returns a caller with the given principal. Quorate protects the permissions that the ACLs give this principal on the cluster
+     * resource. A principal that the ACLs do not allow to alter the cluster can change ACLs only as a super user, so Quorate assumes that
+     * it is one.
      *
      * <p>However, Quorate treats the caller as {@link #unknown()} if its name appears to be misspelled. A name appears misspelled if it
      * lacks a principal type such as {@code User:}. It also appears misspelled if the principal may not alter the cluster and has a name

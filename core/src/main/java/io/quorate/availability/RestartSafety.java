@@ -38,12 +38,13 @@ import java.util.TreeSet;
  * <ul>
  *   <li><b>Another broker is fenced</b>, or is more than 5 s behind in fetching the metadata log: the stop is unsafe, even if that broker
  *       shares no partition with the nodes to be stopped. A rolling restart usually applies the same change to each node, so it must halt
- *       at the first node that does not come back: the change may be bad. With {@code min.insync.replicas=1}, the ISRs could still be large
- *       enough, so checking only the ISRs would not halt the restart. If a broker is down on purpose, pass it as {@code alreadyDown} to
- *       {@link #check(ClusterState, Set, Set, AvailabilityPolicy)}. If it is permanently lost, unregister it.
- *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Five voters are meant to tolerate
- *       two failures, and the restart would leave no margin. The lagging voter either catches up within seconds or needs attention.
- *       {@link AvailabilityPolicy.QuorumRule#MAJORITY} accepts a bare majority in any quorum.
+ *       at the first node that does not come back: the change may be bad. Checking only the ISRs would not always halt the restart: with
+ *       {@code min.insync.replicas=1}, the next node could look safe to stop while the previous one is still down. If a broker is down on
+ *       purpose, pass it as {@code alreadyDown} to {@link #check(ClusterState, Set, Set, AvailabilityPolicy)}. If it is permanently lost,
+ *       unregister it.
+ *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Stopping another voter would leave
+ *       only three caught up, so one more failure during the restart would lose the quorum. The lagging voter either catches up within
+ *       seconds or needs attention. {@link AvailabilityPolicy.QuorumRule#MAJORITY} accepts a bare majority in any quorum.
  *   <li><b>A topic disappears during the observation</b>: the result depends on how much was read. If the topic was described but its
  *       configs could not be read, the stop is unsafe only if the topic has a replica on the nodes to be stopped. If the topic was listed
  *       but could not be described, the stop is always unsafe. The check cannot tell whether that topic was just deleted or just created,
@@ -73,7 +74,7 @@ public final class RestartSafety {
      *
      * @param state the observed state, which must include brokers, topics, topic configs, and the quorum if there is one
      * @param nodes node ids of brokers and controllers
-     * @param alreadyDown other nodes that are down on purpose, or that were restarted and still have to rejoin at least one ISR
+     * @param alreadyDown other nodes that are down on purpose, or that were restarted and are not yet back in all their ISRs
      * @param policy the availability to maintain
      * @return a safe verdict, or an unsafe one with all reasons
      * @throws IllegalArgumentException if {@code nodes} is empty

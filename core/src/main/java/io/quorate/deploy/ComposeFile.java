@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
  * storage if the storage is new, and then execs the broker. The image's entry point is bypassed, because it formats storage only for static
  * quorums and discards the image's whole configuration if any {@code KAFKA_*} variable is set.
  *
- * <p>All nodes run on one machine, so the cluster is suitable for testing configurations, but not availability. The topology (the
- * description of the cluster) names the network from which each listener's clients connect. If that network is not
- * {@link Listener#INTERNAL}, the listener's port is published on the machine's loopback address.
+ * <p>All nodes run on one machine, so the cluster is suitable for testing configurations, but not availability. To let clients outside the
+ * containers connect, give a listener a {@linkplain Listener#inNetwork network name} other than the default, {@link Listener#INTERNAL}. The
+ * file publishes the ports of those listeners on the machine's loopback address.
  */
 public final class ComposeFile {
     private static final String CONFIG = "/etc/quorate/server.properties";
@@ -38,8 +38,9 @@ public final class ComposeFile {
      *
      * @param topology the cluster; services are named after the internal hosts of its nodes
      * @return the files
-     * @throws IllegalArgumentException if the topology uses ZooKeeper, or has an existing node whose settings or address show that it was
-     *     not started from a generated Compose file. Starting that node from the new file could give it an empty volume
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, or describes a running cluster with a node that, judging by its
+     *     settings or address, was not started from a generated Compose file. Starting that node from the new file could give it an empty
+     *     volume
      */
     public static List<RenderedFile> of(ClusterTopology topology) {
         return of(topology, Images.OFFICIAL);

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
  * formatted storage unchanged. The command fails if the storage was formatted for another cluster.
  *
  * <p>For a {@linkplain ClusterTopology#isForNewCluster() new cluster} with a dynamic quorum, the arguments name the initial voters, whose
- * directory ids are derived from the cluster id and the node id. If the topology (the declared cluster layout) changes an existing cluster
- * through {@link ClusterTopology#changeFrom}, the arguments name no voters. This prevents a node with empty storage from bootstrapping a
- * second quorum.
+ * directory ids are derived from the cluster id and the node id. If the topology (the declared cluster layout) came from
+ * {@link ClusterTopology#changeFrom}, and so describes an existing cluster, the arguments name no voters. This prevents a node with empty
+ * storage from bootstrapping a second quorum.
  *
  * @param arguments the tool's arguments, excluding the SCRAM credentials
  * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Pass the user and its password to the tool with
@@ -35,7 +35,7 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
         /**
          * Returns the value of {@code --add-scram}.
          *
-         * @param password the password, or a shell command that prints it
+         * @param password the password, which is inserted unchanged. For a shell, you can pass a substitution such as {@code $(cat FILE)}
          * @return the option value
          */
         public String option(String password) {
@@ -55,9 +55,9 @@ public record StorageFormat(List<String> arguments, Optional<ScramUser> scramUse
      * @param nodeId the node
      * @param config the path of its {@code server.properties}
      * @return the arguments and the SCRAM user
-     * @throws IllegalArgumentException if the topology uses ZooKeeper, where nothing is formatted. Also thrown if you added controllers
-     *     directly to the result of {@code Quorate.topology()}, because they could bootstrap a second quorum. To add controllers, declare
-     *     the new topology and call {@link ClusterTopology#changeFrom}
+     * @throws IllegalArgumentException if the topology uses ZooKeeper, where nothing is formatted. Also thrown if the topology was read
+     *     from a running cluster with {@code Quorate.topology()} and you then added controllers to it, because they could bootstrap a
+     *     second quorum. Instead, declare the new topology and call {@link ClusterTopology#changeFrom}
      */
     public static StorageFormat of(ClusterTopology topology, int nodeId, String config) {
         if (topology.quorum() == QuorumKind.ZOOKEEPER) {

@@ -114,10 +114,11 @@ public final class TopicPolicies {
     }
 
     /**
-     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} After a {@link #merge}, validation checks the rules
-     * of every declaration, but this method returns the rules of only one: the first eligible declaration that has rules. A declaration is
-     * eligible if it owns no names, or if it is the only declaration that owns names. If no eligible declaration has rules, the result is
-     * empty. Only the returned rules are written to a policy file.
+     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} Only these rules are written to a policy file.
+     *
+     * <p>After a {@link #merge}, validation checks the rules of every declaration, but this method returns only the rules of the first
+     * declaration that has any. If two or more declarations own names, this method skips those declarations, because the rules of each
+     * cover only some of the owned topics. For example, if you merge two teams' declarations and each owns a prefix, the result is empty.
      */
     public TopicRules rules() {
         return scopes.stream()
@@ -171,9 +172,9 @@ public final class TopicPolicies {
     }
 
     /**
-     * Returns a copy that reports a violation for each undeclared topic that exists and matches an owned name or prefix.
+     * Returns a copy that forbids undeclared topics among the owned names, as {@link Builder#exact()} does.
      *
-     * @param names the topic names and prefixes that the copy owns. If these policies already have owned names, this argument is ignored
+     * @param names the topic names and prefixes for the copy to own if these policies own none yet; otherwise ignored
      * @return policies with the same rules and cluster id
      * @throws IllegalArgumentException in the same cases as {@link Builder#build()}
      */
@@ -193,12 +194,21 @@ public final class TopicPolicies {
      * {@code TopicReconciler.require}, the check that an application runs at start-up. With this option, the previous version of an
      * application can still start after a newer version has, for example, shortened a topic's retention.
      *
-     * <p>The check still fails if a topic is missing, unreachable or recreated, or if access to it is denied. The check fails if a topic
-     * has fewer replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy. The check fails if a
-     * topic's {@code cleanup.policy} contains a value ({@code compact} or {@code delete}) that the declared {@code cleanup.policy} lacks.
-     * The check also fails for broken co-partitioning, a misspelled config key, and any broken rule except the rules for names and
-     * partition counts. Everything else is a warning, even for an {@linkplain TopicPolicy#isExact() exact} policy, which forbids undeclared
-     * config overrides. For example, too few partitions and a lower {@code max.message.bytes} are only warnings.
+     * <p>The check still fails if a topic:
+     *
+     * <ul>
+     *   <li>is missing, or cannot be described, for example because the brokers are unreachable or access to the topic is denied;
+     *   <li>was deleted and recreated, so that its id differs from the {@linkplain TopicPolicy.Builder#id id in its policy};
+     *   <li>has fewer replicas or a lower min ISR than declared, or allows unclean leader election contrary to its policy;
+     *   <li>has a value ({@code compact} or {@code delete}) in its {@code cleanup.policy} that the declared {@code cleanup.policy} lacks;
+     *   <li>has a different partition count from a topic that it is {@linkplain TopicPolicy.Builder#coPartitionedWith co-partitioned with};
+     *   <li>has a policy that misspells a config key; or
+     *   <li>breaks a rule other than the rules for names and partition counts.
+     * </ul>
+     *
+     * <p>If the topic's policy is {@linkplain TopicPolicy#isExact() exact} (it forbids undeclared config overrides), the check also fails
+     * for an undeclared override that sets min ISR below 2, allows unclean leader election or enables compaction. Everything else is a
+     * warning, even for an exact policy. For example, too few partitions and a lower {@code max.message.bytes} are only warnings.
      *
      * <p>This option does not affect reports or plans, and is not written to a policy file. A {@link #merge} keeps the option only if every
      * merged declaration has it.
@@ -311,10 +321,12 @@ public final class TopicPolicies {
      * topic is declared by name, matches a pattern, or matches an owned name or prefix.
      *
      * <p>A different retention is harmless if the topic is declared with {@code cleanup.policy=compact}. Different compaction settings are
-     * harmless if it is declared with {@code cleanup.policy=delete}. An {@linkplain TopicPolicy#isExact() exact} policy forbids undeclared
-     * config overrides. If the topic has such a policy, every violation is harmful, including those that are described above as harmless.
-     * If two patterns declare contradictory values, the drift that reports the contradiction is always harmless. {@link #failingIfUnsafe()}
-     * makes fewer drifts count as harmful, even for an exact policy.
+     * harmless if it is declared with {@code cleanup.policy=delete}. Informational drifts are always harmless, and so is the drift that
+     * reports that two patterns declare contradictory values.
+     *
+     * <p>If the topic's policy is {@linkplain TopicPolicy#isExact() exact} (it forbids undeclared config overrides), every violation except
+     * that contradiction is harmful, even extra partitions, a longer retention or unreadable configs. {@link #failingIfUnsafe()} makes
+     * fewer drifts count as harmful, even for an exact policy.
      *
      * @param drift a drift that {@link #validate} reported for these policies
      * @return {@code true} if the application should not start
@@ -409,8 +421,8 @@ public final class TopicPolicies {
         }
 
         /**
-         * Reports a violation for each undeclared topic that matches a name or prefix from {@link #owned}. By default, such a topic is
-         * reported for information only.
+         * Reports a violation for each existing topic that has an {@linkplain #owned owned} name, but is neither declared by name nor
+         * matched by a pattern. By default, such a topic is reported for information only.
          *
          * @return this builder
          */

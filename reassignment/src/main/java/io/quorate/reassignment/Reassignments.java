@@ -88,8 +88,9 @@ public final class Reassignments {
     /**
      * Sets the maximum rate at which each broker may send and receive data for the moves. If not set, nothing is throttled.
      *
-     * @param rate the throttle rate, which must be at least 1 MB/s. It must also exceed the product of the moving partitions' write rate
-     *     and replication factor, because traffic to in-sync followers also uses up the leader's throttle
+     * @param rate the throttle rate, which must be at least 1 MB/s. Traffic to in-sync followers also uses up the leader's throttle. So
+     *     choose a rate above the total write rate of the moving partitions on any one broker, multiplied by their replication factor.
+     *     Otherwise, the new replicas may never catch up
      * @return a copy with this setting
      */
     public Reassignments throttle(DataRate rate) {
@@ -125,8 +126,8 @@ public final class Reassignments {
     /**
      * Sets the hours in which runs may change the cluster. By default, runs may change it at any time.
      *
-     * @param window the allowed hours. Outside these hours, a run starts no move, and throttles its moves in progress even if
-     *     {@link #throttle(DataRate)} was not called
+     * @param window the allowed hours. Outside these hours, a run starts no move, and slows its moves in progress to at most the rate of
+     *     {@link TimeWindow#throttleOutside} (1 MB/s by default), even if {@link #throttle(DataRate)} was not called
      * @return a copy with this setting
      */
     public Reassignments window(TimeWindow window) {
@@ -198,8 +199,8 @@ public final class Reassignments {
 
     /**
      * Reads back a plan that another process made, and checks it against the cluster. Changes nothing. The restored plan has the same goal
-     * and the same moves, except for the moves of deleted topics. A run that empties a broker or a log dir also moves the replicas that
-     * were created on that broker or log dir after planning.
+     * and the same moves, except for the moves of deleted topics. Replicas that were created after planning add no moves to the plan.
+     * However, if the plan empties a broker or a log dir, executing the plan also moves any new replicas off that broker or log dir.
      *
      * <p>A topic filter is stored as the names of the topics that it matched, so the plan excludes topics that were created later. However,
      * some goals, such as a decommission, cover whole brokers. If a filtered plan has such a goal, and a new topic has replicas on those
@@ -283,8 +284,9 @@ public final class Reassignments {
      *
      * <p>If {@linkplain io.quorate.claim.Claims claims} (expiring locks) are enabled, a run claims its brokers, so that other Quorate tools
      * leave them alone. This method blocks until the claims of a killed process have expired, which takes up to 30 s by default. If the
-     * journal has an unfinished run, {@code start} also waits for those claims to expire. Both methods throw {@code ClaimException} if a
-     * conflicting claim is renewed during the wait, or has more than 5 minutes left before it expires.
+     * journal has an unfinished run, {@code start} also waits for those claims to expire. Both methods wait at most 5 minutes. They throw
+     * {@code ClaimException} if a conflicting claim would last longer, or if it is renewed during the wait, which shows that its holder is
+     * still running.
      *
      * <p>If there is no run to resume, this method cleans up the throttles and {@code cordoned.log.dirs} settings that earlier runs could
      * not restore because a broker was offline at the time.
@@ -302,9 +304,10 @@ public final class Reassignments {
      * Uses only the journal to resume a durability run that stopped early while it was moving replicas. A run that stopped in any other
      * step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
      *
-     * <p>If a broker died while it was receiving replicas, the resumed run sends the unfinished copies to another broker. However, the run
-     * cannot be resumed while the dead broker holds a complete replica, even one that this run copied. In that case, start the broker and
-     * then resume the run. Alternatively, run a decommission plan for the broker, using this journal, and then make a new durability plan.
+     * <p>If a broker died while it was receiving replicas, the resumed run sends the unfinished copies to another broker. However, a
+     * durability run cannot be resumed while an offline broker holds a complete replica of any partition, even one that this run copied. So
+     * if the dead broker holds more than unfinished copies, start the broker and then resume the run. Alternatively, run a decommission
+     * plan for the broker, using this journal, and then make a new durability plan.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive

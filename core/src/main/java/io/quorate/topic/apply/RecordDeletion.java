@@ -103,15 +103,19 @@ public final class RecordDeletion {
      * at or after that time. The plan deletes all records before that record, but never goes beyond the last stable offset. Changes
      * nothing.
      *
-     * <p>Records without a timestamp are deleted if a later record in the partition is older than the cutoff time. Otherwise, their age is
-     * unknown, so the plan keeps them and includes a note. Kafka's timestamp lookup skips such records as if they were old. To detect them,
-     * this method fetches the record just before the offset that the lookup returned. The fetch needs READ on the topic, and an instance
-     * from {@code Quorate.connect} or {@link #checkWith}.
+     * <p>Kafka's timestamp lookup treats records without a timestamp as old, although their age is unknown. This method therefore fetches
+     * the last record that would be deleted. If that record has a timestamp before the cutoff time, all records before it arrived earlier,
+     * so the plan deletes them too. If it has no timestamp, the plan deletes only up to the last record that is known to be old, and
+     * includes a note. The fetch needs READ on the topic, and an instance from {@code Quorate.connect} or {@link #checkWith}.
      *
-     * <p>If the method cannot fetch that record, it relies on the brokers' metadata, which reveals records without a timestamp in only two
-     * cases. In the first case, an idempotent producer wrote the records, and the principal may describe producers (this needs READ on the
-     * topic). In the second case, the records fill a whole segment, newer records follow them, and the brokers run Kafka 3.0 or newer.
-     * Undetected records without a timestamp are deleted as old records, and the plan says that it could not check for them.
+     * <p>Without the fetch, the plan may delete records of unknown age, and then says that it could not check for them. Records without a
+     * timestamp are still detected and kept, but only in these cases:
+     *
+     * <ul>
+     *   <li>No record with a timestamp precedes them in the partition.
+     *   <li>They are the latest records of an idempotent producer, and the principal may describe producers (this needs READ on the topic).
+     *   <li>They fill a whole segment, records newer than the cutoff time follow them, and the brokers run Kafka 3.0 or newer.
+     * </ul>
      *
      * @param topic the topic
      * @param before the cutoff time; a time in the future is refused

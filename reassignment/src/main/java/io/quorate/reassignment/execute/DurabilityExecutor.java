@@ -46,9 +46,9 @@ import org.apache.kafka.common.TopicPartition;
  * }</pre>
  *
  * <p>A {@link ReassignmentExecutor} moves the replicas. It applies the concurrency limits and any throttle, and starts moves only while the
- * rest of the cluster is healthy. Each step observes the cluster first, skips completed changes, takes over the reassignments in flight,
- * and makes the remaining changes. A run can therefore be interrupted at any moment. To finish an interrupted run, plan again and execute
- * the new plan.
+ * rest of the cluster is healthy. Each step observes the cluster first, skips completed changes, takes over the ongoing reassignments that
+ * the plan needs, and makes the remaining changes. A run can therefore be interrupted at any moment. To finish an interrupted run, plan
+ * again and execute the new plan. If the run has a journal and stopped while moving replicas, you can call {@link #resume()} instead.
  *
  * <p>Requires Kafka 2.4 or later. Adding controllers to the quorum requires Kafka 3.9 or later in KRaft mode (KIP-853).
  *

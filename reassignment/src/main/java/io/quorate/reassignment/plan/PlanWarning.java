@@ -38,7 +38,7 @@ public record PlanWarning(Kind kind, String text) implements Finding {
          * optimum.
          */
         BUDGET,
-        /** The traffic rates are incomplete, or were not used. */
+        /** The request's {@linkplain ReassignmentRequest.Builder#traffic traffic rates} are incomplete, or were not used for balancing. */
         TRAFFIC,
         /** Reassignments were in flight, and the plan assumes that they will complete. */
         IN_FLIGHT,
@@ -55,8 +55,9 @@ public record PlanWarning(Kind kind, String text) implements Finding {
          */
         RECEIVER_SETTINGS,
         /**
-         * The plan frees disk space or copies a lot of data, and some topics in the cluster use tiered storage. To make their replicas
-         * smaller, reduce their local retention. Reducing their total retention instead deletes the records in remote storage first.
+         * The plan frees disk space or copies a lot of data, so you may want to shrink topics first, but some topics use tiered storage. To
+         * shrink the replicas of a tiered topic, lower {@code local.retention.ms} or {@code local.retention.bytes}, which loses no records.
+         * A lower {@code retention.ms} or {@code retention.bytes} deletes remote records before it frees any local space.
          */
         TIERED_STORAGE
     }

@@ -186,8 +186,8 @@ public final class Faults implements AutoCloseable {
      *
      * @param target the node
      * @param offset the amount to shift by; negative for the past
-     * @return the fault. If the offset is negative, closing the fault resets the clock. Otherwise, closing kills and restarts the node,
-     *     because setting the clock back could keep the node from opening connections until the clock reaches its previous time again
+     * @return the fault. Closing it undoes a backward shift by resetting the clock. To undo a forward shift, closing kills and restarts the
+     *     node: if the clock jumped back, a running node might open no connections until the clock had caught up
      */
     public Fault shiftClock(Target target, Duration offset) {
         int nodeId = running(target);

@@ -91,8 +91,9 @@ public interface ZooKeeperNodes {
      * Reads the state znodes of partitions. A ZooKeeper controller uses the version of a state znode as the partition epoch. A rollback
      * must therefore raise each version to at least the partition epoch that the brokers received from KRaft.
      *
-     * <p>If this method returns no states (the default), a rollback cannot raise the versions and is refused. However, if
-     * {@link #readClusterId()} also returns empty (its default), the rollback continues and warns that partitions may be unavailable.
+     * <p>The default implementation returns no states, so a rollback cannot raise the versions. To keep older implementations working, the
+     * rollback then continues if {@link #readClusterId()} returns empty (also the default), and warns that partitions may be unavailable.
+     * If {@code readClusterId()} returns an id but this method returns no states, the rollback is refused.
      *
      * @param partitions the partitions to read; may be all partitions of the cluster
      * @return the states, without partitions whose znode does not exist

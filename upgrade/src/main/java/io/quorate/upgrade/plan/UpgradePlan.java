@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps of an upgrade or a rolling restart, and whether they can be started. Immutable; planning changes nothing in the cluster.
  *
- * <p>A plan consists of {@linkplain Roll rolls}. Each roll is one rolling restart, and is divided into {@linkplain Wave waves} of nodes
- * that restart together. A roll groups the nodes by {@linkplain NodeRole role}: controller, combined node or broker. A run of the plan
- * restarts these groups in the planned order, but may reorder the nodes within a group. Before every stop, the run decides again which
- * brokers restart together. The run also checks which controller is active, because that controller restarts last.
+ * <p>A plan consists of {@linkplain Roll rolls}. Each roll is one rolling restart, which takes the nodes one {@linkplain NodeRole role} at
+ * a time (controller, combined node or broker). The nodes of a role are divided into {@linkplain Wave waves} of nodes that restart
+ * together. A run of the plan keeps the order of the roles, but the planned waves are only a forecast. Before every stop, the run decides
+ * again which nodes restart next, and checks which controller is active, because that controller restarts last.
  */
 public final class UpgradePlan implements Plan {
     private final String clusterId;
@@ -304,10 +304,12 @@ public final class UpgradePlan implements Plan {
     /**
      * Returns the changes that the run makes to dynamic broker configs, in addition to changing the properties files.
      *
-     * <p>A dynamic {@code log.retention.ms} or {@code log.roll.ms} config overrides the duration in a broker's properties file, so changing
-     * only the file would have no effect. If the dynamic value equals the duration in the file, it is called a <i>pin</i>, and the run
-     * changes it together with the file. A cluster-wide pin is changed only if all brokers that use it end up with the same duration in
-     * their files. Otherwise, the run sets a per-broker dynamic config on each broker whose duration changes.
+     * <p>Suppose that the request changes the retention time or the segment roll time in a broker's properties file. A dynamic
+     * {@code log.retention.ms} or {@code log.roll.ms} config would override the new value. If the dynamic config only repeats the file's
+     * old value, it is called a <i>pin</i>, and the run changes it together with the file. Any other dynamic value is left alone.
+     *
+     * <p>A cluster-wide pin is changed only if all brokers that use it end up with the same value in their files. Otherwise, the run sets a
+     * per-broker dynamic config on each broker whose value changes.
      *
      * <p>The map is empty for a plan that was saved by an earlier Quorate release.
      *
