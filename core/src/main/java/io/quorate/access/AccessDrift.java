@@ -78,12 +78,12 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         steps = List.copyOf(steps);
     }
 
-    /** {@return the risk of fixing the difference} */
+    /** {@return the main risk that the fix for this difference carries} */
     public Risk risk() {
         return kind.risk;
     }
 
-    /** {@return every risk of fixing the difference, {@link #risk()} first; each needs its own {@link AccessConsent}} */
+    /** {@return every risk that the fix carries, {@link #risk()} first; each needs its own {@link AccessConsent}} */
     public List<Risk> risks() {
         return kind == Kind.UNDECLARED_HIGHER_LIMIT ? List.of(kind.risk, Risk.AVAILABILITY) : List.of(kind.risk);
     }

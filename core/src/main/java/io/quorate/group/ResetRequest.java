@@ -180,9 +180,9 @@ public final class ResetRequest {
         }
 
         /**
-         * Selects all partitions of these topics. If neither topics nor partitions are set, the target determines the selection. A
-         * {@link ResetTarget.Offsets} target selects the partitions that it lists. Any other target selects the partitions that have
-         * committed offsets. An empty set selects nothing, and a reset that selects nothing is refused.
+         * Selects all partitions of these topics. If you call neither this method nor {@link #partitions}, a {@link ResetTarget.Offsets}
+         * target selects the partitions that it lists, and any other target selects the partitions that have committed offsets. Passing an
+         * empty set does not give you this default: an empty set selects nothing, and a reset that selects nothing is refused.
          *
          * @param names the topics
          * @return this builder
@@ -206,9 +206,15 @@ public final class ResetRequest {
         }
 
         /**
-         * Sets how the reset handles a target that is out of range. An offset is out of range if it is outside the log. A time is out of
-         * range if it is in the future. A past time resolves to the log end offsets if no selected partition has a record at or after that
-         * time. In that case, the time is out of range if the group would skip unread records. The default is {@link OutOfRange#REFUSE}.
+         * Sets how the reset handles a target that is out of range. The default is {@link OutOfRange#REFUSE}. A target is out of range if
+         * it is:
+         *
+         * <ul>
+         *   <li>an offset outside the log
+         *   <li>a time in the future, unless each selected partition is empty or has a record at or after that time
+         *   <li>a past time that is later than every record in the selected partitions, if the group has not read all those records. The
+         *       reset would move the group to the log end offsets, and so skip the unread records
+         * </ul>
          *
          * @param what whether to refuse the reset or to clamp the target
          * @return this builder

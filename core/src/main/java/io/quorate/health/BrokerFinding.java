@@ -10,9 +10,10 @@ import java.util.List;
 /**
  * Health findings about brokers.
  *
- * <p>The health check tells a controlled shutdown from a crash by the broker's last fetch of the metadata log. A broker that shuts down
- * keeps fetching until it is fenced, whereas a crashed broker has been silent for a whole session timeout by then. The difference is
- * visible only briefly: a health monitor must poll within half of {@code broker.session.timeout.ms} after the shutdown to recognize it.
+ * <p>To distinguish a controlled shutdown from a crash, the health check looks at when a fenced broker last fetched the metadata log. A
+ * broker that shuts down keeps fetching until it is fenced. A broker that crashes stops fetching a whole session timeout before it is
+ * fenced. The difference is visible only briefly: to recognize a shutdown, a health monitor must poll within half of
+ * {@code broker.session.timeout.ms} after the shutdown.
  *
  * <p>A broker is reported as missing even if it is only restarting. If the cluster uses ZooKeeper or is older than Kafka 4.0, a broker that
  * is down is reported as "not registered".

@@ -83,7 +83,7 @@ public final class ClusterTopology {
      *
      * @param clusterId the permanent id of the cluster; {@link #randomClusterId()} generates one
      * @return the builder
-     * @throws IllegalArgumentException if the id is not a valid Kafka UUID. Brokers are less strict and accept any string
+     * @throws IllegalArgumentException if the id is not a valid Kafka UUID, even though a broker would accept any string
      */
     public static ClusterTopologyBuilder builder(String clusterId) {
         return new ClusterTopologyBuilder(clusterId);
@@ -319,7 +319,7 @@ public final class ClusterTopology {
 
     /**
      * Plans how to take an existing cluster to this topology, without modifying the cluster. The result contains the ordered steps, and the
-     * topology from which to generate the new deployment files.
+     * topology from which to generate the new deployment files. In this example, {@code three} is the desired topology, with three nodes:
      *
      * <pre>{@code
      * TopologyChange growth = three.changeFrom(quorate.topology());
@@ -361,8 +361,8 @@ public final class ClusterTopology {
     }
 
     /**
-     * Internal method that checks that a generated Compose file would not give a running node an empty volume. It is public only because
-     * another Quorate package uses it.
+     * Internal method that checks that a generated Compose file can manage the running nodes. If a node was started in another way, the
+     * file could restart that node with an empty volume. This method is public only because another Quorate package uses it.
      *
      * @throws IllegalArgumentException if the settings or address of a running node show that it was not started from a generated Compose
      *     file

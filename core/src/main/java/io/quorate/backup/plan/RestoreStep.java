@@ -33,8 +33,8 @@ public sealed interface RestoreStep {
         /** The item differs from the backup, but the change is refused; the step includes a remedy. */
         REFUSED,
         /**
-         * The item cannot be restored to the target cluster. A refused change also has this outcome if you skip the change with
-         * {@link RestoreOptions.Builder#skipIfRefused}. In both cases, the restore can still succeed.
+         * The item is skipped: either it cannot be restored to the target cluster, or its change was refused and you named the step in
+         * {@link RestoreOptions.Builder#skipIfRefused}. Unlike {@link #REFUSED}, this outcome does not make the restore fail.
          */
         NOT_POSSIBLE;
 

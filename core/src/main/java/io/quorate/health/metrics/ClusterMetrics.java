@@ -188,10 +188,16 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
 
         /**
-         * Sets how many groups have their own series. The default is 500. If there are more groups, priority goes to those that the monitor
-         * has seen active (with members, or consuming) in the last 24 hours. A group that stopped before the monitor started was never seen
-         * active, so it ranks below all running groups. Ties are broken first in favor of groups that are stalled, stopped or rewound, then
-         * by the most recent activity, and then by the largest lag.
+         * Sets how many groups have their own series. The default is 500. If there are more groups, they are ranked by these criteria, and
+         * each criterion only breaks the ties of the previous one:
+         *
+         * <ol>
+         *   <li>The monitor has seen the group active (with members, or consuming) in the last 24 hours. A group that stopped before the
+         *       monitor started was never seen active, so it ranks below all running groups.
+         *   <li>The group is stalled, stopped or rewound.
+         *   <li>The group was active more recently.
+         *   <li>The group has the larger lag on a single partition.
+         * </ol>
          *
          * @param groups the maximum number of groups; must not be negative
          * @return this builder

@@ -121,7 +121,7 @@ public final class HealthSnapshot {
     }
 
     /**
-     * Returns the age of a section when this snapshot was taken. Groups are read for every snapshot.
+     * Returns the age of a section when this snapshot was taken. There is no section for groups, because they are read in every poll.
      *
      * @param section the section
      * @return the age, which is zero if the section was read for this snapshot; empty if the snapshot does not contain the section

@@ -37,10 +37,11 @@ import java.util.List;
  *       segment.bytes: 100 MB
  * }</pre>
  *
- * <p>{@code topics} may also be a mapping: {@code orders: {partitions: 12}}. The keys of the mapping are the topic names, unless there is a
- * {@code name} or {@code matching} key in the entry. A file may have several documents, anchors and merge keys; keys that begin with
- * {@code x-} can be used to define anchors. Each document has its own {@code defaults}. A duration such as {@code 6M} is refused, because
- * it could mean months or minutes. The jar contains a JSON Schema for editors at {@code io/quorate/topic/yaml/topics.schema.json}.
+ * <p>{@code topics} may also be a mapping from topic name to entry: {@code orders: {partitions: 12}}. If an entry has its own {@code name}
+ * or {@code matching}, the outer key ({@code orders}) is only a label. A file may have several documents, anchors and merge keys; keys that
+ * begin with {@code x-} can be used to define anchors. Each document has its own {@code defaults}. A duration such as {@code 6M} is
+ * refused, because it could mean months or minutes. The jar contains a JSON Schema for editors at
+ * {@code io/quorate/topic/yaml/topics.schema.json}.
  *
  * <p>This class also reads topic declarations in other formats: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics
  * --create} commands in a shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that only a shell could evaluate
@@ -71,23 +72,22 @@ import java.util.List;
  * is refused if it has:
  *
  * <ul>
- *   <li>a variable or substitution that is part of a topic's name or settings, or that stands for options or for the command itself
+ *   <li>a variable or substitution in a topic's name or settings, or in place of whole options ({@code $OPTS}) or a whole topic command
  *   <li>a topic command that is run through {@code xargs}
  *   <li>a {@code --create} that depends on an {@code if}, a {@code case} or a shell test, or is in a function that is never called directly
  *   <li>a {@code --create} that an earlier {@code exit}, {@code return} or {@code goto} can skip
- *   <li>a {@code --create} that is passed to a program or function that is not known to run its arguments
- *   <li>a topic command with {@code --replica-assignment} or {@code --alter}
- *   <li>a {@code kafka-configs --alter} command for a topic
- *   <li>a {@code --delete} of a topic that the script has already created
- *   <li>any command from the previous three items, even if the command is stored in a variable or is inside a function
+ *   <li>a {@code --create} that is passed to another program or function, unless that is a known wrapper such as {@code sudo}
+ *   <li>a topic command with {@code --replica-assignment} or {@code --alter}, even in a variable or a function
+ *   <li>a {@code kafka-configs --alter} command for a topic, even in a variable or a function
+ *   <li>a {@code --delete} of a topic that the script has already created, even in a variable or a function
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *
- * <p>Despite these rules, a script may contain wait and retry loops, may exit on an error or for {@code --help}, and may test whether the
- * broker is up or the topic exists. A condition may also call a function that tests for the broker or the topic, even if the function tests
- * other things too. This class does not evaluate these conditions, loop conditions, {@code break} or {@code continue}. The policies can
- * therefore include topics that the script would not create when it runs. Look for such topics when you review the first plan made from a
- * script.
+ * <p>Despite these rules, a script may contain wait and retry loops, and may exit on an error or for {@code --help}. A {@code --create} may
+ * also depend on a test of whether the broker is up or the topic exists. A function that contains one of these two tests counts as that
+ * test, even if the function checks other things too. This class does not evaluate these tests, loop conditions, {@code break} or
+ * {@code continue}. The policies can therefore include topics that the script would not create when it runs. Look for such topics when you
+ * review the first plan made from a script.
  */
 public final class TopicPolicyFile {
     /** A file of 10,000 topics has about 2 MB. */

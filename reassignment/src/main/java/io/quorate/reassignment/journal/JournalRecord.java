@@ -19,9 +19,9 @@ public sealed interface JournalRecord {
     int MOST_MOVES = 500;
 
     /**
-     * The first record of a plan. This record is written again when the same plan is started anew. A plan starts anew if its previous run
-     * has ended, or if that run wrote only part of the plan to the journal. Readers then ignore the earlier records, except for records of
-     * throttles and cordons that must still be restored.
+     * The first record of a plan. If you execute the same plan again, its unfinished run is resumed. However, if that run has ended, or
+     * wrote only part of the plan to the journal, a new run begins and writes this record again. Readers then ignore the earlier records,
+     * except for records of throttles and cordons that must still be restored.
      *
      * @param planId the id of the plan
      * @param clusterId the id of the cluster that the plan is for

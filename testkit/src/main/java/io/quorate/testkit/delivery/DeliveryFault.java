@@ -39,21 +39,20 @@ public enum DeliveryFault {
      * Stops the application, reverts the last offset commits of all its groups, and starts it again. This simulates a crash between
      * processing and commit. Needs {@link DeliveryCheck#application} or {@link DeliveryCheck#restartWith}.
      *
-     * <p>If you select this fault with {@link DeliveryCheck#faults}, the two restrictions below do not apply. Otherwise:
+     * <p>By default, the fault is skipped on a {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn shared or existing cluster}, where
+     * it could rewind the groups of other applications. Also by default, the fault does not rewind a group that commits its offsets in the
+     * same transaction as its output, because a crash cannot lose that commit and keep the output. To lift both restrictions, select the
+     * fault with {@link DeliveryCheck#faults}.
      *
-     * <ul>
-     *   <li>The fault is skipped on a {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn shared or existing cluster}, where it could
-     *       rewind the groups of other applications.
-     *   <li>A group is not rewound if it commits its offsets in a transaction that also writes records. With {@code restartWith}, those
-     *       records can be in any topic. With {@code application}, they must be in the output topic, a changelog topic, or a topic that
-     *       another group reads.
-     * </ul>
+     * <p>What counts as a group's output depends on how you run the application. If you use {@code restartWith}, every topic counts. If you
+     * use {@code application}, only the output topic, changelog topics, and topics that another group reads count.
+     * count.
      */
     LOST_COMMIT,
     /**
-     * Aborts half of the items. The check writes each of these items in its own transaction, and then aborts that transaction. The aborted
-     * items must not reach the output. Needs {@link DeliveryCheck#inputTopic}. This fault runs only if you select it with
-     * {@link DeliveryCheck#faults}, because it matters only for topics with transactional producers.
+     * Writes every second item in its own transaction, and then aborts that transaction. The aborted items must not reach the output. Needs
+     * {@link DeliveryCheck#inputTopic}. This fault runs only if you select it with {@link DeliveryCheck#faults}, because it matters only
+     * for topics with transactional producers.
      */
     ABORTED_TRANSACTIONS,
     /**
@@ -63,8 +62,9 @@ public enum DeliveryFault {
      * to 78 bytes, which still admits transaction markers. If the application exits or stalls, the check restarts it. The fault is skipped
      * before Kafka 2.3, and on a shared or existing cluster.
      *
-     * <p>Without {@link DeliveryCheck#application}, this fault runs only if you select it with {@link DeliveryCheck#faults} and do not also
-     * select {@link #CRASH_DURING_OUTAGE}. If you select both faults in that case, for example with {@code values()}, neither fault runs.
+     * <p>If you do not use {@link DeliveryCheck#application}, this fault is off by default. To turn it on, select it with
+     * {@link DeliveryCheck#faults}, and leave out {@link #CRASH_DURING_OUTAGE}. The check takes a selection with both faults to be a
+     * blanket selection such as {@code values()}, and runs neither fault.
      */
     FAILED_SENDS,
     /**

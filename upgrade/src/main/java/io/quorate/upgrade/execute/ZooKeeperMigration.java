@@ -46,9 +46,9 @@ import org.apache.kafka.clients.admin.Admin;
  *
  * <p>{@link #upgradeAndFinalize} runs the first three steps, and the upgrades before and after the migration, in one call.
  *
- * <p>Each step is chosen from the state that the nodes report. You can therefore continue a migration that was started with another tool.
- * After a crash, repeat the same call to resume the migration. If ZooKeeper or the controllers belong to another cluster, the run ends as
- * {@link Outcome#BLOCKED} before it changes anything. Thread-safe.
+ * <p>The migration decides what to do next based on the state that the nodes report. You can therefore continue a migration that was
+ * started with another tool. After a crash, repeat the same call to resume the migration. If ZooKeeper or the controllers belong to another
+ * cluster, the run ends as {@link Outcome#BLOCKED} before it changes anything. Thread-safe.
  */
 public final class ZooKeeperMigration {
     private static final Duration CALL = Duration.ofSeconds(10);
@@ -167,8 +167,9 @@ public final class ZooKeeperMigration {
      * }</pre>
      *
      * @param target the release to upgrade to
-     * @param proceed called before each part, with the plan of that part. If it returns {@code false}, this method returns without running
-     *     the part. The predicate is also called before a part is resumed. The plan of a resumed part may show that a node is down
+     * @param proceed called with the plan of each part, before the part starts or resumes. If the predicate returns {@code false}, this
+     *     method returns without running the part. An interrupted run may have left a node down, so a predicate that requires a healthy
+     *     cluster can keep the part from resuming
      * @param timeout how long each run may take. Each part has two runs: one that restarts the nodes, and one that finalizes the part
      * @return how each run ended, in order. The last outcome is normally {@link Outcome#FINISHED}. If a run does not succeed, for example
      *     because it is blocked, no further run starts. The list is empty if an earlier call has already completed all three parts

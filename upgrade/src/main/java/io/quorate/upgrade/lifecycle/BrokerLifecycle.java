@@ -92,9 +92,12 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns the cluster id that the node's storage was formatted with, from {@code meta.properties}. Changes nothing. If a controller's
-     * storage is empty, return {@link Observed#unavailable} with a {@link Gap} (the reason for missing data) of kind {@code FAILED}. This
-     * result prevents the rollback of a ZooKeeper-to-KRaft migration from restarting that controller with empty storage.
+     * Returns the cluster id that the node's storage was formatted with, from {@code meta.properties}. Changes nothing.
+     *
+     * <p>If a controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} (the reason for missing data) of kind
+     * {@code FAILED}. The rollback of a ZooKeeper-to-KRaft migration starts stopped controllers, but skips a controller with this result,
+     * because a quorum with empty storage would delete every topic from ZooKeeper. The default kind, {@code UNSUPPORTED}, does not give
+     * this protection.
      *
      * @param nodeId the node id
      * @return the id. If the id is unavailable, the coordinator cannot verify in advance that this instance manages the right cluster. It
@@ -203,11 +206,12 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns where the node's controller listens.
+     * Returns where the node's controller listens. The coordinator connects to this endpoint to detect the Kafka version of a dedicated
+     * controller.
      *
      * @param nodeId the node id
-     * @return the endpoint. If the result is unavailable, the endpoint that the quorum reports is used. If the quorum reports no endpoint,
-     *     the controller's release stays unknown
+     * @return the endpoint. If the result is unavailable, a run learns the controller's release only from {@link #status}. Planning does
+     *     not need the result if the quorum reports the controller's endpoint
      */
     default Observed<Endpoint> controllerEndpoint(int nodeId) {
         return notAvailable("controller endpoint of node " + nodeId);
@@ -301,15 +305,15 @@ public interface BrokerLifecycle {
     }
 
     /**
-     * Returns the config provider references in the node's static configuration. The coordinator cannot get these references from the
-     * broker, which reports only the resolved values. Changes nothing.
+     * Returns the config provider references in the node's static configuration. Changes nothing. A rollback normally writes back only the
+     * keys that the run changed. To do so, the rollback needs the original references, but a broker reports only the resolved values.
      *
      * @param nodeId the node id
      * @param keys the keys that a run is about to change
      * @return the unresolved values of the given keys. A key is included only if its value refers to a config provider. If a value contains
      *     other text in addition to a reference, that text could be a secret, so an implementation may replace the value with
-     *     {@code [hidden]}. If the result is unavailable and the node has {@code config.providers}, a rollback restores the whole
-     *     configuration that {@link #keepSettings} saved
+     *     {@code [hidden]}. If the result is unavailable and the node has {@code config.providers}, a rollback instead restores the whole
+     *     configuration that {@link #keepSettings} saved, which also undoes any later edits
      */
     default Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
         return notAvailable("references to config providers of node " + nodeId);

@@ -96,7 +96,7 @@ public final class UpgradeRequest {
         return target;
     }
 
-    /** {@return the release that every node runs now; empty if it was not set} */
+    /** {@return the current release to assume for nodes whose exact release is unknown; empty if it was not set} */
     public Optional<KafkaVersion> source() {
         return source;
     }
@@ -211,9 +211,9 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets the exact release that every node runs now. A rollback needs the patch number, which Kafka does not report. The value is
-         * ignored for a node whose exact release is known, for example from the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle}, and
-         * for a node that is known to run another major or minor version.
+         * Sets the current release to assume for nodes whose exact release is unknown. A rollback needs the patch number, which Kafka does
+         * not report, although the {@link io.quorate.upgrade.lifecycle.BrokerLifecycle} may. The value is ignored for a node that is known
+         * to run another major or minor version.
          *
          * @param value the release
          * @return this builder
@@ -251,7 +251,7 @@ public final class UpgradeRequest {
          * <p>Each call replaces the change from the previous call, whereas calls to {@link #alsoFinalize} accumulate. To change several
          * settings, put them in one change: {@code ConfigChange.of(Map.of("num.io.threads", "16", "num.network.threads", "6"), Set.of())}.
          *
-         * @param value the change for all nodes; it replaces the change of an earlier call
+         * @param value the change for all nodes
          * @return this builder
          */
         public Builder change(ConfigChange value) {
@@ -264,8 +264,8 @@ public final class UpgradeRequest {
          * the change for all nodes. A combined node gets the changes for both {@code BROKER} and {@code CONTROLLER}. A change for
          * {@code COMBINED} takes precedence over those two changes.
          *
-         * <p>If a rolling restart has a change for any role, the run skips each dedicated controller to which no change applies. To restart
-         * such controllers anyway, list them in {@link #onlyNodes}.
+         * <p>If you set a change for a role in a rolling restart, the run skips dedicated controllers to which no change applies. Brokers
+         * are restarted even without a change. To restart the skipped controllers too, pass all nodes to {@link #onlyNodes}.
          *
          * @param role the role; the plan is refused if none of the nodes to restart has this role
          * @param value the change, which replaces an earlier one for that role

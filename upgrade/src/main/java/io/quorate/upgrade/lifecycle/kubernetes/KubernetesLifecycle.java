@@ -322,9 +322,9 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     }
 
     /**
-     * Waits until Kubernetes has started the pod. The wait also ends if the container starts and exits immediately. This method first
-     * deletes a pod that is not running, but only if the pod has crashed or has an outdated template. The replacement pod starts without a
-     * restart back-off and reads the current settings.
+     * Waits until Kubernetes has started the node's pod. The wait also ends if the container starts and exits immediately. Before waiting,
+     * this method deletes the node's pod if the pod has crashed, or if it is not running and has an outdated template. Kubernetes then
+     * creates a replacement pod, which starts without a restart back-off and reads the current settings.
      */
     @Override
     public void start(Fence fence, int nodeId) {
