@@ -46,7 +46,6 @@ public enum DeliveryFault {
      *
      * <p>What counts as a group's output depends on how you run the application. If you use {@code restartWith}, every topic counts. If you
      * use {@code application}, only the output topic, changelog topics, and topics that another group reads count.
-     * count.
      */
     LOST_COMMIT,
     /**
