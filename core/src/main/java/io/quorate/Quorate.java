@@ -111,9 +111,10 @@ public final class Quorate implements AutoCloseable {
 
     /**
      * Creates the clients for a cluster. The cluster does not have to be running yet. If the cluster is down or a password is wrong, the
-     * first call to the cluster reports the failure, with the address and the cause. Without TLS, this method waits up to half a second to
-     * detect which protocol the bootstrap servers expect. Config providers are supported. Login modules and config providers are loaded
-     * with the context class loader of the thread that calls this method, even if other threads use the connection later.
+     * first call to the cluster reports the failure, with the address and the cause. If the settings do not use TLS, this method spends up
+     * to half a second checking that a bootstrap server responds in Kafka's protocol, and not in TLS or HTTP. A mismatch is also reported
+     * by the first call. Config providers are supported. Login modules and config providers are loaded with the context class loader of the
+     * thread that calls this method, even if other threads use the connection later.
      *
      * <p>You can pass an application's client settings. Quorate ignores the settings for groups, transactions, acknowledgements,
      * serializers and interceptors. A {@code client.id} reaches the brokers unchanged, so the quotas for that client id also apply to
@@ -466,8 +467,8 @@ public final class Quorate implements AutoCloseable {
         /**
          * Tells Quorate to assume that the principal may describe every topic. Quorate cannot verify this permission if the principal lacks
          * DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. By default, Quorate then refuses operations that
-         * could harm a topic that the principal cannot see. If Quorate finds evidence of such a topic, Quorate reports the problem even
-         * with this setting.
+         * could harm a topic that the principal cannot see. Even with this setting, Quorate refuses those operations if it finds evidence
+         * of a hidden topic.
          *
          * @return this builder
          */

@@ -8,6 +8,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 /**
  * Something that could not be read from the cluster, and why.
  *
+ * <p>If Quorate throws an exception because of a gap, the exception's {@code getCause()} has the class of the Kafka error that prevented
+ * the read. If there was no Kafka error, as with a gap that you create from your own text, the class is {@code AuthorizationException} for
+ * a {@code DENIED} gap, and {@code TimeoutException} for an {@code UNREACHABLE} gap.
+ *
  * @param subject the requested data, for example {@code configs of topic orders}
  * @param kind the category of the failure, such as a missing resource, denied access or a timeout
  * @param cause the error message
@@ -35,11 +39,7 @@ public record Gap(String subject, Kind kind, String cause) {
     private static final String TOPIC = "topic ";
     private static final String NEEDS_CLIENT = "needs kafka-clients ";
 
-    /**
-     * Creates a gap. If this gap later makes Quorate throw an exception, the exception's cause has the same class as the Kafka error behind
-     * the gap. If the gap did not come from a Kafka error, the class is {@code AuthorizationException} for a {@code DENIED} gap, and
-     * {@code TimeoutException} for an {@code UNREACHABLE} gap.
-     */
+    /** Creates a gap. */
     public Gap {
         if (kind == Kind.DENIED || kind == Kind.UNREACHABLE) {
             cause = Reasons.typed(cause, kind == Kind.DENIED ? AuthorizationException::new : TimeoutException::new);

@@ -80,28 +80,29 @@ public final class MinIsr {
     }
 
     /**
-     * Returns the lowest {@code min.insync.replicas} that may apply to a topic, whichever broker is the leader. A leader may cap this value
-     * at the number of replicas; see {@link #required}.
+     * Returns the lowest {@code min.insync.replicas} that any broker has for a topic. The result is not capped at the number of replicas;
+     * pass it to {@link #required} to apply that cap.
      *
      * @param topic the topic's name
-     * @return the lowest value that a leader may enforce; empty if the topic's configs were not read
+     * @return the lowest configured value; empty if the topic's configs were not read
      */
     public OptionalInt lowest(String topic) {
         return inherited(topic, lowest);
     }
 
     /**
-     * Returns the number of in-sync replicas needed to keep accepting writes, whichever broker is the leader.
+     * Returns the highest {@code min.insync.replicas} that any broker has for a topic. With this many in-sync replicas, a partition accepts
+     * writes whichever broker is the leader. The result is not capped at the number of replicas; see {@link #required}.
      *
      * @param topic the topic's name
-     * @return the highest value that a leader may enforce; empty if the topic's configs were not read
+     * @return the highest configured value; empty if the topic's configs were not read
      */
     public OptionalInt highest(String topic) {
         return inherited(topic, highest);
     }
 
     /**
-     * Returns the value that the given leader enforces.
+     * Returns the given leader's {@code min.insync.replicas} for a topic, before the cap that {@link #required} applies.
      *
      * @param topic the topic's name
      * @param leader the node id of the broker that leads

@@ -90,8 +90,8 @@ public final class Partition {
     }
 
     /**
-     * {@return the node ids of the last known eligible leader replicas (KIP-966)} This list applies when both the ISR and the ELR are
-     * empty. The list is empty if ELR is not enabled.
+     * {@return the node ids of the last known eligible leader replicas (KIP-966)} Kafka chooses a leader from this list only when both the
+     * ISR and the ELR are empty. The list is empty if ELR is not enabled.
      */
     public List<Integer> lastKnownElr() {
         return lastKnownElr;

@@ -56,7 +56,7 @@ public sealed interface SightFinding extends HealthFinding {
      * Some state could not be read, or was not requested.
      *
      * @param gaps the missing state
-     * @param status the best status that the cluster can have while this state is missing
+     * @param status the effect of the missing state on the result: the health check reports this status or a worse one
      */
     record NotObserved(List<Gap> gaps, HealthStatus status) implements SightFinding {
         /** Copies the gaps. */
@@ -121,9 +121,11 @@ public sealed interface SightFinding extends HealthFinding {
 
     /**
      * Some state is never available on this cluster: the Kafka release does not report it, kafka-clients is too old to request it, or the
-     * health check's settings ({@link HealthPolicy}) exclude it. This finding also lists topic configs that the principal is not authorized
-     * to read, but only while all replicas of the topic are in sync. Once a replica is out of sync, the check needs
-     * {@code min.insync.replicas}, and reports the configs as {@link NotObserved} unless the policy ignores them.
+     * health check's settings ({@link HealthPolicy}) exclude it.
+     *
+     * <p>This finding also lists topic configs that the principal is not authorized to read, as long as the check can do without them. The
+     * check needs a topic's {@code min.insync.replicas} config once a replica of that topic is out of sync. The unreadable configs are then
+     * reported as {@link NotObserved} instead, unless the policy ignores them.
      *
      * @param gaps the unavailable state
      * @param severity the severity of the finding, which is a warning if the health status depends on any of the unavailable state

@@ -105,8 +105,9 @@ public final class Records {
      * by timestamp, and returns the last {@code count} records. It searches backwards, so the size of the topic does not matter, unless a
      * filter selects few records. Only the result and one fetch are kept in memory.
      *
-     * <p>Timestamps within a partition can be out of order. If a record has a lower timestamp than the records just before it, the merge
-     * uses their highest timestamp instead. A recently written record is therefore not left out because of an out-of-order timestamp.
+     * <p>Timestamps within a partition can be out of order. So that a recently written record is not left out because of an old timestamp,
+     * the merge treats each record as no older than the preceding records that were read from its partition. For example, consecutive
+     * records with the timestamps 10, 30 and 20 are sorted as if they had 10, 30 and 30.
      *
      * @param <K> the type of keys
      * @param <V> the type of values
@@ -226,15 +227,22 @@ public final class Records {
      *
      * <p>In a compacted target, each key ends up with the value of its newest source record, which may be a tombstone. If a key occurs in
      * several source partitions, timestamps decide which record is newest. The copy skips a record if it has already read a newer one with
-     * the same key from another partition. If you copy a topic in parts, an earlier call may already have copied a newer record. The copy
-     * therefore also reads the records before the start offsets and in unselected partitions. Those that pass the query's filters are
-     * compared, but not copied.
+     * the same key from another partition.
      *
-     * <p>If the newest record of a key cannot be determined, the copy continues, but its result is not a success. This happens if
-     * timestamps are equal or missing, or if the records needed for the comparison cannot be read. It can also happen if there are too many
-     * keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. Once that memory is full, further keys are not
-     * tracked. Each record with an untracked key must then be in the source partition that the default partitioner would choose for that
-     * key, so that offsets show which record is newest. Otherwise, the result is not a success.
+     * <p>If you copy a topic to a compacted target in parts, this call could overwrite a newer value that an earlier call has copied. To
+     * prevent that, the copy also reads the unselected partitions, and the records before the start offsets in the selected partitions.
+     * These extra records are never copied. Those that pass the query's filters only help to determine the newest record of each key.
+     *
+     * <p>The copy continues if the newest record of a key cannot be determined, but its result is not a success. This happens if:
+     *
+     * <ul>
+     *   <li>The timestamps to compare are equal or missing.
+     *   <li>The records needed for the comparison cannot be read.
+     *   <li>There are too many keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. For any further key,
+     *       it cannot compare timestamps. That is harmless if all records of the key are in one source partition, where the last record is
+     *       the newest. The copy therefore checks that each record with such a key is in the source partition that the default partitioner
+     *       would choose. Too many keys affect the result only if this check fails.
+     * </ul>
      *
      * <p>Without {@code DESCRIBE_CONFIGS} on the target, the copy cannot tell whether the target is compacted, and does not compare
      * records. This does not make the copy fail, but {@link CopyResult#describe()} notes that some keys may now have an outdated value.
@@ -256,8 +264,8 @@ public final class Records {
      * Copies as {@link #copy(RecordQuery, String)} does, but your function builds each new record. The function can keep the record's
      * timestamp or partition, change its headers, or choose its topic. Each target topic must exist and must not be internal. This is
      * checked when the function first returns a record for that topic. For a compacted target, the newest record of each key is determined
-     * from the mapped keys and the source timestamps. When you copy part of a topic, the function is also called for records that are only
-     * compared and not copied. The function and the query's filters should therefore have no side effects.
+     * from the mapped keys and the source timestamps. When you copy part of a topic, the function is also called for the extra records that
+     * are read only to determine the newest record of each key. The function and the query's filters should therefore have no side effects.
      *
      * @param query selects the records
      * @param mapping receives each raw record; an exception from it ends the copy, and is reported as a gap in the result

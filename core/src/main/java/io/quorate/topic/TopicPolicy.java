@@ -20,8 +20,9 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of one topic, or of every topic whose name matches a pattern. Settings that are not declared are not checked. If a
- * difference from the declaration requires action, it is called a violation.
+ * The declaration of one topic, or of every topic whose name matches a pattern. Settings that are not declared are not checked. A
+ * <i>violation</i> is a way in which a topic breaks its declaration, such as a different replication factor. By default, an undeclared
+ * config override is not a violation, and is reported for information only.
  *
  * <pre>{@code
  * TopicPolicy orders = TopicPolicy.named("orders")

@@ -59,19 +59,25 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The caller owns the {@code Admin} and closes it.
  *
- * <p>One operation can imply another: for example, {@code READ} implies {@code DESCRIBE}. A declared ALLOW ACL counts as present if an
- * existing ACL for the same principal, host and resource implies its operation. However, the reconciler still creates a declared ACL that
- * is covered only by an undeclared wildcard ACL or an undeclared ACL for {@code ALL} operations. Whoever created that broader ACL could
- * remove it. An existing ALLOW ACL is not reported as undeclared if a declared ACL implies it.
+ * <p>One operation can imply another: for example, {@code READ} implies {@code DESCRIBE}. This affects ALLOW ACLs as follows:
  *
- * <p>A resource without ACLs may be open to everyone, so its first ACL can lock other principals out. If the resource may be open, creating
- * its first ACL needs an {@link AccessConsent} that names the ACL's principal and the risk {@code AVAILABILITY}. A planned ACL can also
- * become the first one, if someone deletes the resource's ACLs after planning. Without the consent, its step is then refused as stale.
+ * <ul>
+ *   <li>If the policy declares {@code DESCRIBE}, an existing {@code READ} ACL for the same principal, host and resource is enough.
+ *   <li>If the policy declares {@code READ}, an existing {@code DESCRIBE} ACL is treated as declared too, and is not reported.
+ *   <li>An undeclared wildcard ACL or an undeclared ACL for {@code ALL} operations is not enough, because whoever created that broader ACL
+ *       could remove it. The reconciler still creates the declared ACL.
+ * </ul>
+ *
+ * <p>If {@code allow.everyone.if.no.acl.found} is set on a broker, or broker configs cannot be read, a resource without ACLs may be open to
+ * everyone. Brokers do not reveal the config's value, so even {@code false} counts as set. The first ACL on an open resource locks other
+ * principals out, so creating that ACL then needs an {@link AccessConsent} that names the ACL's principal and the risk
+ * {@code AVAILABILITY}. A planned ACL can also become the first one, if someone deletes the resource's ACLs after planning. Without the
+ * consent, its step is then refused as stale.
  *
  * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's
  * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips each ACL with a CIDR host. It also skips the steps that rely on
- * that ACL. When ACLs are compared, a CIDR range is assumed to overlap every other host. The metadata version is not checked for steps that
- * you assemble yourself, or when you restore a backup.
+ * that ACL. When ACLs are compared, a CIDR range is assumed to overlap every other host. If you construct an {@link AccessChanges} yourself
+ * or restore a backup, the metadata version is not checked, so ACLs with a CIDR host are not skipped.
  *
  * <p>For each quota key, a client gets the value of the first of these entities that sets the key: (user, client id), (user, default client
  * id), (user), (default user, client id), (default user, default client id), (default user), (client id), (default client id). An IP
@@ -182,9 +188,9 @@ public final class AccessReconciler {
     }
 
     /**
-     * Plans the changes that fix the observed differences and explains each change, for use as a pull request check. If the principal may
-     * change quotas, brokers validate the quota steps. Otherwise, the entry of each quota step says that brokers did not validate the step.
-     * Changes nothing in the cluster.
+     * Plans the changes that fix the observed differences and explains each change, for use as a pull request check. Changes nothing in the
+     * cluster. Brokers validate each quota step without applying it, provided that the client's own principal may alter quotas. Otherwise,
+     * the returned entry for that step says that the step was not validated.
      *
      * @param report the report from {@link #observe(AccessPolicy)}
      * @param mode the allowed changes

@@ -5,11 +5,17 @@ package io.quorate.health.group;
  * Whether a consumer group keeps up, judged by consecutive polls of the health monitor. The status needs no lag threshold, which would
  * differ for every group.
  *
- * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. If a group commits while it has
- * no members, the monitor waits for the next commit before it reports {@link #STOPPED} or {@link #STALLED}. After the first commit that it
- * sees, the monitor waits up to 30 polls. After later commits, the limit is twice the longest observed interval between commits, but at
- * least 10 polls. A commit after more than 360 polls counts as a first commit again. Only polls at which the group has lag are counted.
- * Resetting the offsets forward looks like a commit to the monitor, so a reset can also delay these two statuses.
+ * <p>Stream processors often consume without joining their group, and commit offsets only at checkpoints. Once the monitor has seen a group
+ * commit while the group had no members, it reports {@link #STOPPED} or {@link #STALLED} only if the next commit is overdue. The following
+ * limits count only the polls at which the group has lag:
+ *
+ * <ul>
+ *   <li>After the first commit that the monitor sees, the next commit is due within 30 polls.
+ *   <li>After later commits, the next is due within twice the longest observed interval between commits, or 10 polls if that is longer.
+ *   <li>If more than 360 polls pass between two commits, the monitor forgets the observed intervals, and again allows 30 polls.
+ * </ul>
+ *
+ * <p>Resetting the offsets forward looks like a commit to the monitor, so a reset can also delay these two statuses.
  */
 public enum GroupStatus {
     /** The group has no lag, or its lag is decreasing. */
@@ -18,10 +24,7 @@ public enum GroupStatus {
     LAGGING,
     /** The group has members, but its committed offset is not advancing on a partition with lag. */
     STALLED,
-    /**
-     * The group has lag and no members. If the monitor has seen the group commit while it had no members, the monitor first waits for the
-     * next commit, as the class description explains.
-     */
+    /** The group has lag and no members. A group that commits without members has this status only if its next commit is overdue. */
     STOPPED,
     /** The group's committed offset moved backwards, and the group has not caught up since. */
     REWOUND,

@@ -35,11 +35,12 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #latest()}, {@link #liveness()} and {@link #readiness()} never block, regardless of the state of the cluster.
  *   <li>Unknown state is never reported as healthy. A snapshot lists the data that could not be read, and the readiness check fails if the
  *       snapshot is too old.
- *   <li>The monitor survives a full outage. After three polls without a response, it backs off and sends only one lightweight request per
- *       attempt. It creates a new client if the old one does not recover. While every bootstrap address refuses connections, the monitor
- *       keeps its client closed, so that kafka-clients does not log connection errors. Even while it backs off, the monitor tests the
- *       bootstrap addresses at every poll, so it resumes reading the cluster at the first poll after the outage. However, if its login or
- *       certificate was rejected, it waits up to six poll intervals between attempts.
+ *   <li>The monitor survives a full outage. After three polls without a response, it backs off: instead of reading the cluster, it sends
+ *       one lightweight request at growing intervals of up to six polls. At the polls in between, it only tests whether a bootstrap server
+ *       responds. If one does, the backoff ends, so reading resumes at the first poll after the outage. However, if the monitor's login or
+ *       certificate was rejected, this test does not end the backoff.
+ *   <li>The monitor creates a new client if the old one does not recover from an outage. While every bootstrap address refuses connections,
+ *       the monitor keeps its client closed, so that kafka-clients does not log connection errors.
  *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot reports how old each part
  *       of its data is.
  * </ol>

@@ -63,11 +63,12 @@ public final class ReassignmentExecution implements AutoCloseable {
      * could leave the partition without a leader or under min ISR. The run lets that move continue, and rolls it back as soon as a rollback
      * is safe. Returns immediately; use {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
-     * <p>Before it cancels any move, the run restores {@code cordoned.log.dirs} on the brokers that it cordoned. If an original broker is
-     * offline, the run waits for it, up to the {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout} (the longest
-     * time allowed without progress). If the process ends meanwhile, resuming the run or starting the same plan again continues the
-     * rollback. If you cancel outside the executor's {@linkplain ReassignmentExecutor.Builder#window daily time window}, the run cancels
-     * the moves in flight at once, but copies replicas back only when the window opens.
+     * <p>A run cordons the brokers that it empties, to keep new replicas off them. The rollback restores their original
+     * {@code cordoned.log.dirs}, so that replicas can move back. If an original broker is offline, the run waits for it, up to the
+     * {@linkplain ReassignmentExecutor.Builder#stallTimeout(Duration) stall timeout} (the longest time allowed without progress). If the
+     * process ends meanwhile, resuming the run or starting the same plan again continues the rollback. If you cancel outside the executor's
+     * {@linkplain ReassignmentExecutor.Builder#window daily time window}, the run cancels the moves in flight at once, but copies replicas
+     * back only when the window opens.
      *
      * <p>The rollback covers only the moves of this plan and the unfinished moves that the run took over from an earlier run. Completed
      * moves of other plans and completed moves between log dirs are not undone.

@@ -11,9 +11,9 @@ import java.util.List;
  * if it spreads replicas over the brokers as evenly as this plan does, both for each topic and for all topics together. For the bound on
  * bytes, the other plan must also distribute disk usage as evenly.
  *
- * <p>{@link PlacementStrategy#TOTALS_ONLY} ignores individual topics, and compares only each broker's total replica count or total bytes.
- * The {@link BalanceWeight} selects the measure. With {@link BalanceWeight#COUNT}, the number of moves normally equals the lower bound. If
- * the plan still exceeds the bound at the {@linkplain ReassignmentRequest.Builder#searchSteps search limit}, the planner warns.
+ * <p>{@link PlacementStrategy#TOTALS_ONLY} ignores individual topics, and compares only each broker's total replica count or total bytes,
+ * depending on the {@link BalanceWeight}. With {@link BalanceWeight#COUNT}, the number of moves normally equals the lower bound. If the
+ * plan still exceeds the bound at the {@linkplain ReassignmentRequest.Builder#searchSteps search limit}, the planner warns.
  *
  * @param moves the number of replicas that are copied to another broker. With {@link ReassignmentGoal.EvenLogDirs}, this is the number of
  *     replicas that are copied to another log dir. A change of replica order is not counted
@@ -21,7 +21,8 @@ import java.util.List;
  * @param bytes the bytes of the replicas that are copied, as far as sizes are known
  * @param bytesLowerBound a lower bound on the bytes moved by any plan with the same constraints and balance, or 0 if no bound was computed
  * @param proof where the bound comes from
- * @param cut the brokers that the proof refers to, in ascending order; may be empty
+ * @param cut the ids of the brokers that cause the bound, in ascending order, such as the overloaded brokers for {@link Proof#OVERFLOW};
+ *     may be empty
  */
 public record MovementBound(
         long moves, long movesLowerBound, long bytes, long bytesLowerBound, Proof proof, List<Integer> cut) {
@@ -34,11 +35,12 @@ public record MovementBound(
         /** Brokers hold less than the balance requires: the deficit must move to them. */
         UNDERFLOW,
         /**
-         * The bound is the amount that brokers must gain or lose to become balanced. The planner counts this amount per rack if the
-         * {@link RackRule} determines each rack's replica count, or per topic if the plan spreads each topic. It then adds up the counts.
+         * The bound also counts the moves that are needed to balance groups of replicas (pools), not only each broker's total. A pool is a
+         * rack if the {@link RackRule} determines each rack's replica count, or a topic if the plan spreads each topic evenly over the
+         * brokers. For example, if one topic needs 3 moves to become even and another needs 2, the bound is at least 5 moves.
          */
         POOLS,
-        /** Replica placement was solved as a network flow problem. The bound is the exact optimum, as the dual solution proves. */
+        /** The bound on moves is exact: a network flow algorithm has proven that no plan with the same balance needs fewer moves. */
         FLOW_DUAL
     }
 

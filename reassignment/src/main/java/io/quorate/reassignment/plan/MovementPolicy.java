@@ -4,11 +4,16 @@ package io.quorate.reassignment.plan;
 /** Determines which replicas a reassignment plan may move to reach its goal (the requested outcome, such as an empty broker). */
 public enum MovementPolicy {
     /**
-     * The plan only moves replicas off removed brokers, adds new replicas, and repairs violations of the {@link RackRule} (the rule for
-     * spreading a partition's replicas over racks). The goals {@code Decommission}, {@code ReplaceBroker} and {@code RepairLogDirs} repair
-     * rack violations only with {@link RackRule#STRICT}. The goal {@code ChangeReplicationFactor} never repairs them. If one of these goals
-     * leaves a violation, its plan recommends {@link ReassignmentGoal.RepairRacks}. An offline broker keeps its replicas unless the goal
-     * names it.
+     * The plan makes only the moves that the goal requires, such as moving replicas off removed brokers or adding new replicas. An offline
+     * broker keeps its replicas unless the goal names it. The plan also repairs violations of the {@link RackRule} (the rule for spreading
+     * a partition's replicas over racks), with these exceptions:
+     *
+     * <ul>
+     *   <li>{@code Decommission}, {@code ReplaceBroker} and {@code RepairLogDirs} repair violations only with {@link RackRule#STRICT}.
+     *   <li>{@code ChangeReplicationFactor}, {@code RelieveBrokers} and {@code RelieveDisks} make no extra moves to repair violations.
+     * </ul>
+     *
+     * <p>To repair the remaining violations, use {@link ReassignmentGoal.RepairRacks}.
      */
     FORCED_ONLY,
     /** Replicas move onto the new brokers only. Existing brokers receive no replicas. */

@@ -64,7 +64,7 @@ public final class TimeWindow {
      * unless you change it. If the reassignment's own throttle is lower, that throttle applies.
      *
      * @param rate how much each broker may send and receive. If this rate is below a partition's write rate multiplied by the replication
-     *     factor, the copy of that partition falls behind
+     *     factor, the copy of that partition falls behind, because traffic to in-sync followers also uses up the leader's throttle
      * @return a window with the same hours and this rate
      */
     public TimeWindow throttleOutside(DataRate rate) {

@@ -166,10 +166,15 @@ public final class DeliveryReport {
     /**
      * Asserts that every accepted item is in the output, and that the output contains no item from an aborted transaction.
      *
-     * <p>This assertion also fails if the application writes to a topic with only one replica. The rule applies only if the check used
-     * {@link DeliveryCheck#application} and {@link DeliveryFault#KILL_LEADER}. The cluster must also have several brokers and be
-     * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn owned by the test}. If the topic was created during the run and the
-     * cluster's default replication factor is 1, the single replica fails {@link #assertConclusive}, not this assertion.
+     * <p>This assertion also fails if the application writes to a topic with only one replica, because one failed disk would lose records.
+     * The check looks for such topics only if it uses {@link DeliveryFault#KILL_LEADER} on a cluster that has several brokers and is
+     * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn owned by the test}. In two cases, the topic may have one replica only
+     * because of the test setup, so {@link #assertConclusive} fails instead of this assertion:
+     *
+     * <ul>
+     *   <li>The topic was created during the run, and the cluster's default replication factor is 1.
+     *   <li>The check did not use {@link DeliveryCheck#application}.
+     * </ul>
      *
      * @return this
      */
@@ -236,7 +241,9 @@ public final class DeliveryReport {
      * <ul>
      *   <li>The application's process was killed, and a partition leader failed over.
      *   <li>At least one send failed for each topic that the application regularly writes to.
-     *   <li>An offset commit was reverted, unless the application's transactions make a lost commit impossible.
+     *   <li>The check simulated a lost offset commit with {@link DeliveryFault#LOST_COMMIT}. This is not required if that fault is skipped
+     *       because the application commits its offsets in the same transactions as its records.
+     *   <li>No topic that the application writes to has a single replica because of the test setup; see {@link #assertAtLeastOnce}.
      *   <li>For each {@linkplain DeliveryCheck#dependency dependency} of the application, such as a database, items were delayed while that
      *       dependency was down.
      * </ul>

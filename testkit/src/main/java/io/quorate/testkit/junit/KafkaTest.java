@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p><b>Scope.</b> If you annotate a class, all tests of the class and of its nested classes share the cluster. Topics and consumer groups
- * that are created for a test's parameters have unique names. If you annotate a method, the test gets its own cluster, even if the class
+ * <p><b>Scope.</b> If you annotate a class, all tests of the class and of its nested classes share the cluster. Each injected topic and
+ * consumer group (see <b>Injection</b> below) has a unique name. If you annotate a method, the test gets its own cluster, even if the class
  * has the same settings. If a test is covered by several of these annotations, the innermost one applies. You can use {@code @KafkaTest} as
  * a meta-annotation to define shared defaults: {@code @KafkaTest(nodes = 3, version = "3.9.2") @interface TeamKafkaTest {}}. This
  * annotation does not make a method a test, so the method also needs {@code @Test}, {@code @ParameterizedTest} or {@link KafkaVersions}.

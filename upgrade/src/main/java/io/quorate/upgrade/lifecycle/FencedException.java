@@ -2,8 +2,8 @@
 package io.quorate.upgrade.lifecycle;
 
 /**
- * Thrown when another process has taken over as the coordinator of the upgrade. The rejected operation did not change its Kafka node, and
- * the caller must stop immediately.
+ * Thrown when another process has taken over as the coordinator of the upgrade. The requested operation, such as stopping a broker, was
+ * refused and left the node unchanged. The caller must stop immediately.
  */
 public final class FencedException extends LifecycleException {
     private static final long serialVersionUID = 1L;

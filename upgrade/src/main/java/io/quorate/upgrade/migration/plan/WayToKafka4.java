@@ -20,8 +20,8 @@ import java.util.Optional;
  * @param target the release to upgrade to
  * @param part which part is next
  * @param upgrade the next upgrade, either to the bridge release or to the target; empty if the migration is next
- * @param migration the migration plan, made from the cluster's current state even if the migration is not the next part. A preflight check
- *     that fails in this plan may therefore pass after the upgrade to the bridge release
+ * @param migration the migration plan, made from the cluster's current state even if the migration is not the next part. Before the upgrade
+ *     to the bridge release, the migration plan is only a preview: its failed preflight checks may pass after that upgrade
  */
 public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> upgrade, MigrationPlan migration) {
     /** The parts, in order. */
