@@ -28,8 +28,10 @@ import java.util.Map;
  * }</pre>
  *
  * <p>A placeholder such as {@code ${ACKS:all}} is resolved from the files and environment variables, or else from its default value. If a
- * placeholder cannot be resolved, {@link ClientAudit} reports the setting's value as unknown. Kafka config keys under an application's own
- * prefix, such as {@code kafka.properties.acks}, are also read as the settings of a client.
+ * placeholder cannot be resolved, {@link ClientAudit} reports the setting's value as unknown.
+ *
+ * <p>A file that is not for Spring Boot, Quarkus or Connect may put Kafka's keys under custom prefixes, as in {@code myapp.acks}. The
+ * {@code read} methods treat each prefix as one client, if the file also sets {@code bootstrap.servers} under that prefix.
  *
  * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}. The Quarkus profile is {@code prod} unless you name another.
  *
@@ -151,9 +153,13 @@ public final class ClientConfigFile {
     }
 
     /**
-     * {@return the client roles that the file configures} For an application's file, these are the roles that have settings of their own.
-     * For a plain Kafka client file, the role is inferred from the keys. If no role can be inferred, the list is empty. That happens if the
-     * file has only keys that all clients share, or if the file mixes the keys of several roles.
+     * {@return the client roles that the file configures} The roles depend on the kind of file:
+     * <ul>
+     *   <li>Spring Boot: each role that has keys such as {@code spring.kafka.producer.*}; if no role has, producer and consumer.
+     *   <li>Quarkus: producer if there is an outgoing Kafka channel, and consumer if there is an incoming one.
+     *   <li>Plain Kafka client file: the role is inferred from the keys. The list is empty if the file has only keys that all clients
+     *       share, or mixes the keys of several roles.
+     * </ul>
      */
     public List<ClientRole> roles() {
         return clients.roles();

@@ -230,9 +230,9 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets the broker counts of both clusters. MirrorMaker normally creates topics with a replication factor of three. If a cluster has
-         * fewer than three brokers, the replication factor in that cluster equals its broker count. The default is one broker in the source
-         * and three in the target.
+         * Sets the broker counts of both clusters, which limit the replication factors in the generated properties. The topics that
+         * MirrorMaker creates get three replicas, or one per broker if their cluster has fewer than three. The source count matters only if
+         * the offset-syncs topic is in the source cluster. The default is one broker in the source and three in the target.
          *
          * @param inSource the number of brokers in the source cluster; must be at least 1
          * @param inTarget the number of brokers in the target cluster; must be at least 1

@@ -86,7 +86,8 @@ public sealed interface LogDirFinding extends HealthFinding {
      * in that log dir. This other data includes indexes, the metadata log, and other log dirs on the same volume. It also includes replicas
      * that are being deleted, and replicas that are being copied from another log dir.
      *
-     * <p>The details about the fullest log dir are missing if you construct the finding from your own list. {@code equals} ignores them.
+     * <p>Only a health check supplies these details. If you call the constructor with a list that you built yourself, {@code what()}
+     * reports only the free space, and {@code remedy()} gives general advice. {@code equals} ignores the details.
      *
      * @param logDirs the affected log dirs, the fullest first
      * @param severity critical if one of them is almost full

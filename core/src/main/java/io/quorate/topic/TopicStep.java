@@ -105,9 +105,9 @@ public sealed interface TopicStep {
      * @param id the topic id at planning time
      * @param set the configs to set
      * @param removed the keys that revert to the broker default
-     * @param before the effective values, at planning time, of the changed keys and of the other configs that determine the risk of the
-     *     change. If the topic inherits a config, or if the step removes a config, the map also contains the broker defaults for that
-     *     config, if they are known. A broker default is stored under a key such as {@code default of retention.ms}
+     * @param before the effective values, at planning time, of the changed configs, and of related configs that affect whether the change
+     *     is safe, such as {@code cleanup.policy}. For each of these configs that the topic inherits or the step removes, the map also
+     *     contains the broker default, if known, under a key such as {@code default of retention.ms}
      */
     record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
             implements TopicStep {

@@ -289,7 +289,7 @@ public final class ClusterTopologyBuilder {
     }
 
     /**
-     * Adds a property to every node. By default, a property has Kafka's default value.
+     * Adds a property to every node. A property that neither you nor the topology sets keeps Kafka's default value.
      *
      * <p>{@link #build()} refuses a key that exists only in other Kafka releases. It also refuses a key that looks like a misspelled Kafka
      * key, unless the declared release is newer than all releases that Quorate knows. Any other unknown key is accepted, and

@@ -24,8 +24,8 @@ public final class TopologyChange {
         /** Formats and starts the added nodes. */
         START,
         /**
-         * Adds missing quorum voters and partition replicas. To take this step, run a {@code DurabilityPlan} from the
-         * {@code quorate-reassignment} module. The nodes of this step are the controllers that do not vote yet.
+         * Adds the quorum voters and partition replicas that the new topology requires. To take this step, run a {@code DurabilityPlan}
+         * from the {@code quorate-reassignment} module. {@link Step#nodeIds()} lists the controllers that are not voters yet.
          */
         MAKE_DURABLE,
         /** Moves a share of the existing replicas to the added brokers. */
@@ -122,10 +122,13 @@ public final class TopologyChange {
     }
 
     /**
-     * {@return the topology after the change} This is the declared topology, except that the remaining nodes keep their current pods. They
-     * also keep their current racks if you assigned racks with {@link ClusterTopologyBuilder#spreadOver}. Pass the result to
-     * {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or {@code KubernetesManifests}. With a dynamic quorum, the
-     * generated files deliberately name no initial voters, so that a node with empty storage cannot bootstrap a second quorum.
+     * {@return the topology after the change} Pass it to {@code ServerProperties}, {@code StorageFormat}, {@code ComposeFile} or
+     * {@code KubernetesManifests}. With a dynamic quorum, the generated files deliberately name no initial voters, so that a node with
+     * empty storage cannot bootstrap a second quorum.
+     *
+     * <p>The result is the topology that you declared, adjusted so that the nodes that stay in the cluster do not move. On Kubernetes, each
+     * of them keeps its {@linkplain ClusterTopology#podNames() pod name}. Each also keeps its current rack if you assigned racks with
+     * {@link ClusterTopologyBuilder#spreadOver}.
      */
     public ClusterTopology topology() {
         return topology;
@@ -152,10 +155,11 @@ public final class TopologyChange {
      * Returns the properties that the {@link Action#RESTART} step sets in a node's properties file.
      * {@code UpgradeRequest.restartFor(change)} applies them.
      *
-     * <p>If the change was planned from the running cluster, some values in the node's current file are unknown. A key whose value is
-     * overridden by a dynamic config is omitted from the result. Brokers do not report secrets, plugin settings or {@code super.users}, so
-     * a change to those settings alone causes no restart. If the node restarts for another reason, the result includes the topology's
-     * {@code super.users}, and every secret or plugin setting that the topology declares as a property.
+     * <p>If you passed the running cluster to {@code changeFrom}, rather than a declared topology, Quorate sees only the configs that the
+     * brokers report, not their files. A dynamic config hides the value in the file, so Quorate cannot tell whether that key changes, and
+     * omits it from the result. Brokers also do not report secrets, plugin settings or {@code super.users}, so a change to those settings
+     * alone causes no restart. If the node restarts for another reason, the result includes the topology's {@code super.users}, and every
+     * secret or plugin setting that the topology declares as a property.
      *
      * <p>The settings of some nodes, such as dedicated controllers, cannot be read. For such a node, Quorate infers the changes from the
      * other nodes: if a setting changes on at least one of them, the result includes that setting for this node too. However, the node's

@@ -133,8 +133,8 @@ public final class Upgrades {
     }
 
     /**
-     * Sets the timeout for a restarted node to rejoin the cluster. The timeout expires if the node makes no progress for this long while it
-     * recovers its logs or catches up with the leaders. The default is 10 min.
+     * Sets how long a restarted node may go without progress while it recovers its logs or catches up with the leaders. After that, the run
+     * ends as {@code BLOCKED}. The default is 10 min.
      *
      * @param value a positive duration
      * @return a copy with this setting
@@ -201,8 +201,11 @@ public final class Upgrades {
 
     /**
      * Starts or resumes the rolling phase, in which each node is stopped, updated and started in turn. This phase can be rolled back. If a
-     * run cannot proceed safely, it ends as {@code BLOCKED}. If the plan's settings are the cause, you can continue the run by starting a
-     * plan with corrected settings.
+     * run cannot proceed safely, it ends as {@code BLOCKED}.
+     *
+     * <p>If a config change in the plan blocked the run, plan again with corrected values and pass the new plan to this method. The new
+     * plan takes over the blocked run. It must have the same target and nodes, and must set or remove every config that the old plan
+     * changes.
      *
      * @param plan the plan to run
      * @return the run, which continues in a background thread
@@ -250,14 +253,17 @@ public final class Upgrades {
 
     /**
      * Resumes the unfinished run in the journal, whether it was begun by {@link #start}, {@link #finalizeUpgrade} or {@link #rollBack}. The
-     * run uses the plan that is stored in the journal. This method never begins a new finalization. It does resume a run that was blocked
-     * or aborted, so a process that should take over only after a crash must check {@link #status()} first.
+     * run uses the plan that is stored in the journal. This method never begins a new finalization. It also resumes a run that was blocked
+     * or deliberately aborted. To resume only after a crash, first check that {@link #status()} reports no {@link UpgradeStatus#outcome()}.
      *
-     * @param secrets the secrets of the plan's config changes, which the journal does not store
+     * <p>If a secret is missing, the rolling phase cannot resume. Before this method throws, it starts the nodes that the run left stopped,
+     * so that they are not down while you look for the secret. A node stays down if its update was interrupted or has failed.
+     *
+     * @param secrets the values of the secret configs that the plan sets, by config key; the journal does not store them. If a config is
+     *     set for only one node or role, prefix its key, as in {@code 2/ssl.key.password} or {@code broker/ssl.key.password}
      * @return the run, with the same id; empty if there is none
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if a secret is missing, or if the run was begun by an earlier Quorate
-     *     release that did not store the plan. If a secret is missing, this method starts the nodes that the run had stopped, and then
-     *     throws. However, a node stays down if its update was interrupted or has failed
+     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if the rolling phase needs a secret that is missing, or if the run was
+     *     begun by an earlier Quorate release that did not store the plan
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */
     public Optional<UpgradeExecution> resume(Map<String, String> secrets) {
@@ -275,8 +281,8 @@ public final class Upgrades {
     }
 
     /**
-     * Abandons the unfinished run, so that another plan can be started. The journal's {@linkplain io.quorate.upgrade.lifecycle.Fence
-     * fencing token}, which locks out the journal's earlier owners, is not reset. No node is changed or started.
+     * Abandons the unfinished run, so that another plan can be started. No node is changed or started. Processes that executed the run
+     * earlier stay locked out, because the {@linkplain io.quorate.upgrade.lifecycle.Fence fencing token} is not reset.
      *
      * @param reason the reason to record in the journal
      * @return the abandoned run, which names the nodes that may be down; empty if there was no unfinished run

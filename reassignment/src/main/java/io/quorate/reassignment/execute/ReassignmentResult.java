@@ -50,8 +50,8 @@ public record ReassignmentResult(
         /** The run finished, but the goal is not met. None of the run's moves is in flight. */
         INCOMPLETE,
         /**
-         * The run was cancelled: every partition that it changed has its original replicas, in their original order. Moves that were
-         * completed by runs of other plans are not rolled back.
+         * The run was cancelled: every partition that it changed has its original replicas, in their original order. If the run took over
+         * from a run of another plan, the moves that the earlier run had completed stay in place.
          */
         CANCELLED,
         /** After {@link ReassignmentExecution#drainAndStop()}, the run finished the moves in flight and started no others. */

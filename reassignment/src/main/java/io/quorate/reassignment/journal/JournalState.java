@@ -100,25 +100,34 @@ public final class JournalState implements Consumer<JournalRecord> {
         return isStored ? Optional.of(stored.toString()) : Optional.empty();
     }
 
-    /** {@return the run's throttle rate and the time window for its replica moves, if they have changed since the plan was stored} */
+    /**
+     * {@return the run's throttle and its daily time window (the hours in which replicas may move), serialized as one string; empty if
+     * neither has changed since the plan was stored}
+     */
     public Optional<String> changedRates() {
         return changedRates;
     }
 
     /**
-     * {@return whether the run is {@linkplain #isResumable() resumable} and its last attempt did not finish} Each start or resumption of
-     * the run is one attempt. If this method returns true, the executor's {@code resume()} can continue the run.
+     * {@return whether the run is {@linkplain #isResumable() resumable} and not {@linkplain #isIncomplete() incomplete}} The run is either
+     * still executing, or was cut off, for example by a crash or an error. If it was cut off, the executor's {@code resume()} continues it.
      */
     public boolean isInterrupted() {
         return isResumable() && !incomplete;
     }
 
-    /** {@return whether the plan is completely written and the run has not ended} */
+    /**
+     * {@return whether the plan is completely written and the run has not ended} A run ends only when it completes, or is cancelled,
+     * drained or replaced by another plan.
+     */
     public boolean isResumable() {
         return isWhole() && outcome.isEmpty();
     }
 
-    /** {@return whether the run's last attempt finished without reaching the goal} Such an attempt does not end the run. */
+    /**
+     * {@return whether the run's most recent start or resumption had the outcome {@code INCOMPLETE}} The goal was not reached, so the run
+     * is still {@linkplain #isResumable() resumable}.
+     */
     public boolean isIncomplete() {
         return incomplete;
     }

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 /**
  * The goal of a reassignment. A {@link ReassignmentRequest} combines the goal with options. The planner turns the request into a plan, and
  * a run executes the plan. The goals below refer to two of the options. The {@link MovementPolicy} determines which replicas the plan may
- * move. The byte tolerance is the fraction by which the stored bytes may deviate from their target, 5 % by default.
+ * move. The {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance} is the fraction by which the bytes on a broker or log dir
+ * may deviate from its fair share, 5 % by default.
  *
  * <pre>{@code
  * ReassignmentPlan plan = Reassignments.of(quorate).plan(ReassignmentGoal.decommission(3));
@@ -27,8 +28,8 @@ import java.util.stream.IntStream;
  *   <li>{@code Decommission}, {@code ReplaceBroker} and {@code EvacuateLeadership} are refused, unless the names of the hidden topics are
  *       known and the request's {@linkplain ReassignmentRequest.Builder#topics topic filter} excludes all of them.
  *   <li>{@code RelieveBrokers}, {@code RelieveDisks}, {@code EvenLogDirs} and {@code EmptyLogDir} are refused.
- *   <li>{@code ExplicitTarget} and {@code MoveTopics} are allowed. However, a run of {@code MoveTopics} halts if a topic that it names is
- *       hidden. {@code ChangeReplicationFactor} is allowed if it applies only to named topics.
+ *   <li>Goals that name their topics are allowed: {@code ExplicitTarget}, {@code MoveTopics}, and a {@code ChangeReplicationFactor} that
+ *       changes only the topics in {@code byTopic}. However, a run of {@code MoveTopics} halts if a topic that it names is hidden.
  *   <li>Other goals cover only the visible topics, and report this limitation.
  * </ul>
  *
@@ -57,11 +58,12 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves all replicas off the given brokers, even if those brokers are offline. Name all lost brokers in one goal, because an offline
-     * broker that is not named keeps its replicas. Before Kafka 4.3, if a partition keeps a replica on an offline broker, its move cannot
-     * finish until that broker is back. If the partition is also below {@code min.insync.replicas}, its move cannot be cancelled either.
-     * When the planner works from an observed cluster state, it refuses a move that could neither finish nor be cancelled. Uses
-     * {@link MovementPolicy#FORCED_ONLY} by default.
+     * Moves all replicas off the given brokers, even if they are offline. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     *
+     * <p>Name all lost brokers in one goal, because an offline broker that is not named keeps its replicas. Before Kafka 4.3, if a
+     * partition keeps a replica on an offline broker, its move cannot finish until that broker is back. If the partition is also below
+     * {@code min.insync.replicas}, its move cannot be cancelled either, so the planner refuses the move. This check is skipped if you plan
+     * from a {@link ReplicaMap}, such as one read from files, instead of from the cluster's state.
      *
      * @param brokers the node ids of the brokers to remove
      */
@@ -138,10 +140,10 @@ public sealed interface ReassignmentGoal {
      * Moves replicas off the fullest brokers until no broker stores more than a given multiple of its fair share of the bytes. The plan
      * moves nothing else, and copies as few bytes as possible.
      *
-     * <p>Replicas move only if at least one broker's excess (the bytes that it stores above the limit) falls by more than a threshold.
-     * Otherwise, the plan is empty and has a warning. The threshold is {@code 0.4 * tolerance * size}, or 2 % of {@code size} by default.
-     * Here, {@code size} is the total size of the replicas that may move off that broker, and {@code tolerance} is the request's
-     * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance} (the allowed imbalance).
+     * <p>The planner skips moves that would barely help. It plans moves only if they would reduce the excess of at least one broker (its
+     * bytes above the limit) by more than a threshold. Otherwise, the plan is empty and has a warning. The threshold is 0.4 times the byte
+     * tolerance times the size of the broker's replicas that the request allows to move. For example, with the default tolerance of 5 % and
+     * 1,000 GB of such replicas, the threshold is 20 GB.
      *
      * <p>If a plan warns that a broker stays above the limit, a second plan may move more off that broker, because the planner does not try
      * every placement of large replicas.
@@ -173,8 +175,9 @@ public sealed interface ReassignmentGoal {
      * possible. Receiving brokers stay below the limit. Needs Kafka 3.3 or later, which reports disk sizes (KIP-827).
      *
      * <p>Usage includes files that are not replicas. Kafka deletes moved replicas after {@code log.segment.delete.delay.ms} (one minute by
-     * default), and the run waits for the deletion. The run is incomplete if a disk then exceeds the limit by more than the request's
-     * {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance}.
+     * default). The run waits for the deletion and then checks the disks. Because producers keep writing, the check lets a disk exceed the
+     * limit by the byte tolerance: with the default of 5 %, a limit of 0.8 allows a usage of about 0.84. This margin is at most half of the
+     * space that the limit leaves free. If a disk is fuller than the check allows, the run ends as {@code INCOMPLETE}.
      *
      * @param mostUsed the highest allowed disk usage as a fraction, for example 0.8
      */
@@ -198,18 +201,17 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Moves replicas between the log dirs of a broker until no log dir exceeds its limit. The limit is the log dir's share of the broker's
-     * bytes, plus the request's {@linkplain ReassignmentRequest.Builder#byteTolerance byte tolerance} (the allowed imbalance). Shares are
-     * proportional to disk size, if known. Nothing crosses the network, and as few bytes as possible are copied.
+     * Moves replicas between the log dirs of a broker until no log dir exceeds its limit. The limit is the log dir's fair share of the
+     * broker's bytes, multiplied by one plus the byte tolerance (1.05 by default). Shares are proportional to disk size, if known. Nothing
+     * crosses the network, and as few bytes as possible are copied.
      *
-     * <p>Replicas move only if at least one log dir's excess (the bytes that it stores above its limit) falls by a threshold or more.
-     * Otherwise, the plan is empty. The threshold is {@code 0.4 * tolerance * size}, or 2 % of {@code size} by default. Here, {@code size}
-     * is the total size of the replicas that may move out of that log dir. Without the threshold, normal traffic would give every new plan
-     * something to move.
+     * <p>The planner skips moves that would barely help, so that normal traffic does not give every new plan something to move. It plans
+     * moves only if they would reduce the excess of at least one log dir (its bytes above the limit) by a threshold or more. Otherwise, the
+     * plan is empty. The threshold is 0.4 times the byte tolerance times the size of the log dir's replicas that the request allows to
+     * move. For example, with the default tolerance of 5 % and 1,000 GB of such replicas, the threshold is 20 GB.
      *
-     * <p>If a replica fits nowhere else, a log dir may take the replica and exceed its limit by up to {@code 0.2 * tolerance} (1 % by
-     * default). Removing this small excess would gain only about half of the threshold. The excess therefore does not cause moves in the
-     * next plan, even after some normal traffic.
+     * <p>If a replica fits nowhere else, the plan may put a log dir slightly over its limit: by up to a fifth of the byte tolerance, which
+     * is 1 % of the limit by default. This excess is only about half of the threshold, so it causes no moves in the next plan.
      *
      * @param brokers the node ids of the brokers; empty for all
      */

@@ -303,15 +303,14 @@ public final class TestClusterBuilder {
 
     /**
      * Reuses an identically configured cluster that an earlier test left running. That test may have run in this JVM, in another module or
-     * in a previous test run. Each test starts with no topics, groups, transactions, ACLs, quotas, users or dynamic configs. As an
-     * exception, brokers before 4.1 keep their group configs and client metrics configs. The cluster serves one test at a time. A
-     * concurrent test, or a test that needs a different release or different settings, gets a separate cluster.
+     * in a previous test run. Each test starts with no topics, groups, transactions, ACLs, quotas, users or dynamic configs. However,
+     * before Kafka 4.1, the group configs and client metrics configs that an earlier test set are not cleared. The cluster serves one test
+     * at a time. A concurrent test, or a test that needs a different release or different settings, gets a separate cluster.
      *
-     * <p>{@link TestCluster#close()} undoes any injected faults that are still active, and leaves the nodes running. The nodes exit ten
-     * minutes after the last use. If a JVM is killed while it uses the nodes, they exit within seconds. If the test added, stopped,
-     * configured or upgraded a node, {@code close()} stops the cluster. If the cluster's files are to be
-     * {@linkplain TestCluster#keepFiles() kept}, {@code close()} also stops the cluster. The JUnit extensions keep the files when a test
-     * fails.
+     * <p>{@link TestCluster#close()} normally undoes any injected faults that are still active, and leaves the nodes running. It stops the
+     * cluster instead if the test added, stopped, configured or upgraded a node, or if the cluster's files are to be
+     * {@linkplain TestCluster#keepFiles() kept}. The JUnit extensions keep the files when a test fails. Nodes that are left running exit
+     * ten minutes after the last use. If a JVM is killed while it uses the nodes, they exit within seconds.
      *
      * <p>The system property {@code quorate.testkit.shared=true} shares every eligible cluster. A cluster is eligible if it uses KRaft,
      * runs as child processes, and is built without {@link #links()}, {@link #directory} or {@link #clusterId}.

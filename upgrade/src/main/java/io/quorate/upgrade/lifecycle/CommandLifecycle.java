@@ -29,16 +29,18 @@ import java.util.stream.Stream;
  * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}.
  * Each substituted value must be a single word that is safe to pass to a shell; otherwise the operation fails.
  *
- * <p>A command must exit with 0 on success, and with 75 if the host has already seen a higher {@linkplain Fence fencing token} than the
- * caller's {@code {token}}, or the same token from another run. Any other exit code is a failure. The token is a number that increases each
- * time a process takes over a run, which is one execution of an upgrade or a rolling restart. If a command exits with 75, its last output
- * line must have the form {@code runId/token}. That line gives the highest token that the host has seen, and the id of the run that sent
- * the token.
+ * <p>A command must exit with 0 on success. Any other exit code is a failure, except as described below.
+ *
+ * <p>A <i>run</i> is one execution of an upgrade or a rolling restart. Each process that takes over a run gets a higher {@linkplain Fence
+ * fencing token}, so that hosts can reject the process that was replaced. Each host must therefore remember the highest {@code {token}}
+ * that it has seen, and the {@code {runId}} that came with it. A command that changes a node must exit with 75 if its token is lower than
+ * the remembered one, or is equal but comes from another run. The command's last output line must then give the remembered values, in the
+ * form {@code runId/token}.
  *
  * <p>A host may become unreachable between the stop and the start of its node. Quorate assumes that this has happened if a command exits
- * with 255, as {@code ssh} does, or if a command fails while the node's status is unknown. Quorate then waits until the status is known,
- * and repeats the command if necessary. If the status is still unknown after {@link io.quorate.upgrade.Upgrades#nodeTimeout}, the run ends
- * as {@code BLOCKED}.
+ * with 255, as {@code ssh} does, or if a command fails and the status command gives no valid answer either. Quorate then waits for a valid
+ * status, and repeats the failed command if necessary. If there is still no valid status after
+ * {@link io.quorate.upgrade.Upgrades#nodeTimeout}, the run ends as {@code BLOCKED}.
  *
  * <p>The following list describes what each command must do:
  * <ul>
@@ -52,9 +54,9 @@ import java.util.stream.Stream;
  *     {@code server.properties} atomically.
  * <li>start: start the node; never restart a running one.
  * <li>metrics: read two lines from standard input. The first is an MBean name or pattern, and the second is an attribute name. Print
- *     {@code name:attribute=value} for each matching MBean. The command must not disturb the node. Quorate does not read metrics with an
- *     old version of {@code quorate-node}, because doing so could terminate a broker that was started through a shell. Quorate treats the
- *     script as old if the status output has no {@code script=} line.
+ *     {@code name:attribute=value} for each matching MBean. The command must not disturb the node. Old versions of {@code quorate-node}
+ *     could terminate a broker while reading its metrics. Therefore, if the metrics command calls that script, Quorate runs the command
+ *     only if the status output has a {@code script=} line, which newer versions print. Other metrics commands do not need that line.
  * <li>keep: save a copy of {@code server.properties} as {@code {name}} unless a copy with that name already exists.
  * <li>restore: restore the copy {@code {name}}, or exit with code 3 if it does not exist.
  * <li>format: format the storage for {@code {clusterId}} unless it is already formatted.
@@ -75,12 +77,12 @@ import java.util.stream.Stream;
  *   <li>{@code clusterId=}: the cluster id in {@code meta.properties}. The checks before a run use this value.
  *   <li>{@code releases=}: the comma-separated versions that can be installed. The checks before a run use this value.
  * <li>{@code obstacle.VERSION=}: the reason why that version cannot be installed.
- * <li>{@code java=}: the major Java version that the next start will use. If the command cannot determine that version, it can print
- * {@code runningJava=} with the Java version of the running process. Quorate reads these two lines only if the status command calls
- * {@code quorate-node} and no separate command is set for the Java version.
+ * <li>{@code java=}: the major Java version that the next start will use, or else {@code runningJava=}: that of the running process. These
+ *     two lines are read only from {@code quorate-node}. If you have your own status command, report the version with a
+ *     {@link CommandLifecycleBuilder#javaVersion} command, which always takes precedence.
  * <li>{@code storage=empty}: the controller has no metadata log. The rollback of a KRaft migration does not start such a controller.
- * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. See {@link #hostLimits}.
- * <li>{@code warning.NAME=}: a problem that may occur during a restart.
+ * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. Choose any unique {@code NAME}. See {@link #hostLimits}.
+ * <li>{@code warning.NAME=}: a problem that may occur during a restart. Choose any unique {@code NAME}.
  * <li>{@code fixed.KEY=}: the reason why a change to that config key would not take effect.
  * <li>{@code restart=pending}: the state is {@code STOPPED}, but a supervisor is about to start the node. The stop command must cancel the
  *     pending start.

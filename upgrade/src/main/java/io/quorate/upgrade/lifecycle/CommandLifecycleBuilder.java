@@ -137,8 +137,10 @@ public final class CommandLifecycleBuilder {
 
     /**
      * Sets the command that prints the end offset of the newest metadata snapshot. The command must print nothing if there is no snapshot.
-     * A rollback that has lowered a feature level uses the offset to wait for a new snapshot on every node. Without this command, such a
-     * rollback needs {@link io.quorate.upgrade.execute.RollingUpgradeCoordinator.Builder#fixedSnapshotWait a fixed wait} instead.
+     *
+     * <p>If a rollback lowers a feature level, every node needs a new snapshot before the previous release can run, because that release
+     * cannot read the newer metadata records. Quorate polls this command to detect the snapshot. Without this command, such a rollback
+     * needs {@link io.quorate.upgrade.execute.RollingUpgradeCoordinator.Builder#fixedSnapshotWait a fixed wait} instead.
      *
      * @param arguments program and arguments
      * @return this builder

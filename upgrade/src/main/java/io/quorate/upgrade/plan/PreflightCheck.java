@@ -33,8 +33,8 @@ public enum PreflightCheck {
     /** Every voter is running and caught up, and the quorum can survive the loss of a voter. */
     QUORUM,
     /**
-     * If the plan enables eligible leader replicas (ELR), {@code min.insync.replicas} has a cluster-wide default. Without one, enabling ELR
-     * could change the effective value.
+     * If the plan enables eligible leader replicas (ELR), {@code min.insync.replicas} must already be set as a cluster-wide dynamic config.
+     * Otherwise, the active controller would set that config to its own value, which may be lower than the value on the brokers.
      */
     ELR,
     /** The target release can start with the configs of the nodes. */
@@ -70,7 +70,7 @@ public enum PreflightCheck {
     DATA_LOSS,
     /**
      * The new settings do not make brokers reject clients. Only plans that an earlier Quorate release saved contain this check; new plans
-     * report the problem as a warning under {@link #CONFIGS}. A request may still override this check.
+     * report the problem as a warning under {@link #CONFIGS}. Overriding this check is still accepted, but new plans do not need it.
      */
     CLIENT_BREAK;
 
