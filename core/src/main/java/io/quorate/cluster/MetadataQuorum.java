@@ -152,8 +152,8 @@ public record MetadataQuorum(
      *
      * @param replica a voter or observer
      * @param tolerance the maximum time behind the leader. Use at least 5 s for state that was read through {@code Admin}. The tolerance
-     *     needs to be longer than the default {@code controller.quorum.fetch.timeout.ms} of 2 s, because the reported timestamps are
-     *     already slightly old when they are read
+     *     needs to be longer than the default {@code controller.quorum.fetch.timeout.ms} of 2 s, because a node's timestamp advances only
+     *     when the node fetches
      * @return {@code true} if the node is the leader or is known to be at most {@code tolerance} behind. Always {@code false} for a voter
      *     whose disk was replaced, however recently it was caught up
      */

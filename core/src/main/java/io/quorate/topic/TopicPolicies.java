@@ -72,7 +72,8 @@ public final class TopicPolicies {
 
     /**
      * Merges several declarations, for example one for each team. The patterns and rules of each declaration still apply only to that
-     * declaration's owned names. If a declaration owns no names, its patterns apply to the names that no other declaration owns.
+     * declaration's owned names. However, if any declaration is {@linkplain Builder#exact() exact}, undeclared topics are violations under
+     * the owned names of all of them. If a declaration owns no names, its patterns apply to the names that no other declaration owns.
      *
      * @param declarations the declarations
      * @return the merged policies
