@@ -229,19 +229,18 @@ public final class Records {
      * several source partitions, timestamps decide which record is newest. The copy skips a record if it has already read a newer one with
      * the same key from another partition.
      *
-     * <p>If you copy a topic to a compacted target in parts, this call could overwrite a newer value that an earlier call has copied. To
-     * prevent that, the copy also reads the unselected partitions, and the records before the start offsets in the selected partitions.
-     * These extra records are never copied. Those that pass the query's filters only help to determine the newest record of each key.
+     * <p>You may copy a topic in several calls, each with some of its partitions or offsets. In a compacted target, a later call could then
+     * overwrite a newer value. To prevent that, the copy also reads the unselected partitions, and the records before the start offsets. It
+     * applies the query's filters to these extra records, and uses them to find the newest record of each key. It does not copy them.
      *
      * <p>The copy continues if the newest record of a key cannot be determined, but its result is not a success. This happens if:
      *
      * <ul>
      *   <li>The timestamps to compare are equal or missing.
      *   <li>The records needed for the comparison cannot be read.
-     *   <li>There are too many keys. The copy tracks keys in up to an eighth of the heap, at about 130 bytes per key. For any further key,
-     *       it cannot compare timestamps. That is harmless if all records of the key are in one source partition, where the last record is
-     *       the newest. The copy therefore checks that each record with such a key is in the source partition that the default partitioner
-     *       would choose. Too many keys affect the result only if this check fails.
+     *   <li>A key does not fit in memory, and its records may be spread over several source partitions. The copy keeps the keys in at most
+     *       an eighth of the heap, at about 130 bytes per key. It suspects that a key is spread if one of its records is not in the
+     *       partition that the default partitioner would choose.
      * </ul>
      *
      * <p>Without {@code DESCRIBE_CONFIGS} on the target, the copy cannot tell whether the target is compacted, and does not compare

@@ -68,11 +68,11 @@ import org.slf4j.LoggerFactory;
  *       could remove it. The reconciler still creates the declared ACL.
  * </ul>
  *
- * <p>If {@code allow.everyone.if.no.acl.found} is set on a broker, or broker configs cannot be read, a resource without ACLs may be open to
- * everyone. Brokers do not reveal the config's value, so even {@code false} counts as set. The first ACL on an open resource locks other
- * principals out, so creating that ACL then needs an {@link AccessConsent} that names the ACL's principal and the risk
- * {@code AVAILABILITY}. A planned ACL can also become the first one, if someone deletes the resource's ACLs after planning. Without the
- * consent, its step is then refused as stale.
+ * <p>With {@code allow.everyone.if.no.acl.found=true}, a resource without ACLs is open to everyone, and its first ACL locks other
+ * principals out. Brokers report whether that config is set, but hide its value. The reconciler therefore assumes that such resources are
+ * open if the config is set at all, or if broker configs cannot be read. To create the first ACL on an open resource, pass an
+ * {@link AccessConsent} that names the ACL's principal and the risk {@code AVAILABILITY}. You also need this consent if someone deletes the
+ * resource's ACLs after planning; without it, the step that creates the ACL is refused as stale.
  *
  * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's
  * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips each ACL with a CIDR host. It also skips the steps that rely on

@@ -13,11 +13,11 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Internal snapshot of the target cluster, to which a backup is restored. It is public only because another Quorate package uses it.
  *
- * @param state the target's brokers and topics, with the effective value of each topic config that occurs in the backup to restore
- * @param cluster the target's own current metadata, in the form of a backup. This is not the backup to restore
- * @param logs the target's offset range of each partition for which the backup to restore has a committed offset
- * @param byTime the target's offset for each timestamp that the backup to restore has for a committed offset. The value is the offset of
- *     the first record at or after that time, or -1 if all records are older. The map is filled only if offsets are restored by timestamp
+ * @param state the target's brokers and topics, with the effective value of each topic config that the backup contains
+ * @param cluster the target's current metadata, as a {@link ClusterBackup}. It is compared with the backup that you restore
+ * @param logs the log start and end offsets on the target, for each partition that has a committed offset in the backup
+ * @param byTime the results of looking up the backup's timestamps on the target; empty unless offsets are restored by timestamp. Each value
+ *     is the offset of the first record at or after the timestamp, or -1 if all records are older
  */
 public record RestoreTarget(
         ClusterState state,

@@ -28,7 +28,8 @@ import java.util.OptionalInt;
  * </ol>
  *
  * <p>A Compose file may define several clusters, so the linter groups its Kafka services by the controllers or the ZooKeeper ensemble that
- * they use. Because a mistake in a voter list can also split the services, the linter treats the groups as separate clusters only if:
+ * they use. Because a mistake in a voter list can make one cluster look like several, the linter treats the groups as separate clusters
+ * only if:
  *
  * <ul>
  *   <li>each group includes a controller or uses ZooKeeper;

@@ -256,8 +256,8 @@ public final class TopicOperations {
      * to prevent a reassignment from starting between this check and the write.
      *
      * <p>Without DESCRIBE on the cluster, the method cannot list reassignments, so it looks for signs of one. It refuses the change if a
-     * partition has an out-of-sync replica, unless a fully in-sync partition of the topic has the same number of replicas, which shows that
-     * this number is normal for the topic.
+     * partition has an out-of-sync replica and an unusual number of replicas. A number is unusual if no fully in-sync partition of the
+     * topic has it.
      *
      * @param topic the topic name
      * @param from the current count, which guards against concurrent changes
