@@ -388,8 +388,8 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * {@return an instance that shares this connection and is not blocked by the given {@linkplain Claims claim} (an expiring lock)} If you
-     * lose the claim, the operations of the returned instance stop.
+     * {@return an instance whose operations run under a {@linkplain Claims claim} (an expiring lock) that you already hold} Without this,
+     * your own claim would block them. The instance shares this connection. If you lose the claim, its operations stop.
      * @param claim a claim that you hold
      */
     @CheckReturnValue

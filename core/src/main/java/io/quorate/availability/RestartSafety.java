@@ -33,7 +33,9 @@ import java.util.TreeSet;
  * }</pre>
  *
  * <p>Partitions without a replica on the nodes to be stopped are ignored, whatever their state. If a partition has a replica on those nodes
- * and is already under min ISR, the stop is unsafe, because it would delay the partition's recovery. Four cases need explanation:
+ * and is already under min ISR, the stop is unsafe, because it would delay the partition's recovery.
+ *
+ * <p>The check handles four other situations as follows:
  *
  * <ul>
  *   <li><b>Another broker is fenced</b>, or is more than 5 s behind in fetching the metadata log: the stop is unsafe, even if that broker
@@ -50,7 +52,7 @@ import java.util.TreeSet;
  *       but could not be described, the stop is always unsafe. The check cannot tell whether that topic was just deleted or just created,
  *       and a new topic may have its only replica on those nodes. Observe the cluster again.
  *   <li><b>The node to be stopped is already down</b>: it is in no ISR, so stopping it changes nothing. The stop is safe if the remaining
- *       nodes meet the conditions above.
+ *       nodes meet the conditions above. The stop is still unsafe if one of the node's partitions is under min ISR.
  * </ul>
  */
 public final class RestartSafety {

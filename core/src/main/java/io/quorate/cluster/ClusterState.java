@@ -440,7 +440,8 @@ public final class ClusterState {
         }
 
         /**
-         * Sets the claims. If not set, the section is empty or unavailable, as {@link ClusterState#claims()} describes.
+         * Sets the claims. If not set, the default depends on the topics: an empty list if the topics were read and {@link Claim#TOPIC} is
+         * not known to exist; otherwise unavailable.
          *
          * @param section the claims
          * @return this builder

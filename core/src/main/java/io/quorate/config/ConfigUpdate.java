@@ -55,8 +55,9 @@ public final class ConfigUpdate {
 
     /**
      * Sets a config that brokers do not describe, such as a plug-in's config. The key's spelling is not checked, and the value is treated
-     * as sensitive. If Quorate does not know a topic config, {@link #set} leads to a reported risk of data loss; this method does not.
-     * Known risks are still reported, and you must accept them in {@link Configs#apply}.
+     * as sensitive. If you pass {@link #set} a topic config key that Quorate does not recognize, the plan reports a risk of data loss,
+     * because Quorate cannot tell what the config does. With this method, an unrecognized key is not reported as a risk. Risks of
+     * recognized keys are still reported, and you must accept them in {@link Configs#apply}.
      *
      * @param key the key
      * @param value the value

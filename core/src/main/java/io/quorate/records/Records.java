@@ -238,9 +238,9 @@ public final class Records {
      * <ul>
      *   <li>The timestamps to compare are equal or missing.
      *   <li>The records needed for the comparison cannot be read.
-     *   <li>A key does not fit in memory, and its records may be spread over several source partitions. The copy keeps the keys in at most
-     *       an eighth of the heap, at about 130 bytes per key. It suspects that a key is spread if one of its records is not in the
-     *       partition that the default partitioner would choose.
+     *   <li>There are too many keys to track in memory, and an untracked key appears to occur in several source partitions, because one of
+     *       its records is not in the partition that the default partitioner would choose. The copy tracks keys in at most an eighth of the
+     *       heap, at about 130 bytes per key.
      * </ul>
      *
      * <p>Without {@code DESCRIBE_CONFIGS} on the target, the copy cannot tell whether the target is compacted, and does not compare

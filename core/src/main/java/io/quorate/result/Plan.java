@@ -49,9 +49,9 @@ public interface Plan {
      * Checks that this plan matches an approved plan. The two plans must make the same changes from the same starting values, and this plan
      * must have no new risk.
      *
-     * <p>The exception is a change that the approved plan lists as pending, because you had not yet accepted its risk, or because it
-     * affects a consumer group that was still active. A pending change and its risks count as approved. Once you accept the risk or stop
-     * the group, a new plan can include that change and still pass the check, although the two fingerprints differ.
+     * <p>This plan may also make changes that the approved plan listed as pending. A change is pending if it was waiting for your consent
+     * to a risk, or for a consumer group to stop. The approved plan showed these changes and their risks, so this check does not treat them
+     * as new, although the two fingerprints differ.
      *
      * @param approvedJson the {@link #toJson()} of the approved plan
      * @throws PlanChangedException if this plan does not match the approved plan, or if a field of {@code approvedJson} other than

@@ -444,8 +444,8 @@ public final class TopicPolicy {
          * Builds the policy.
          *
          * @return an immutable policy
-         * @throws IllegalArgumentException if the settings contradict each other, or the loss of one broker would stop
-         *     writes; the message lists every reason
+         * @throws IllegalArgumentException if the settings contradict each other, or if {@code min.insync.replicas} is at least the
+         *     replication factor, so that losing one broker would stop writes. A factor of 1 is exempt. The message lists every reason
          */
         public TopicPolicy build() {
             TopicPolicy policy = new TopicPolicy(this);

@@ -354,7 +354,8 @@ public final class ClusterTopology {
      * Internal method that checks that files generated from this topology cannot bootstrap a second quorum in a running cluster. This
      * method is public only because another Quorate package uses it.
      *
-     * @throws IllegalArgumentException if this topology was read from a running cluster, and controllers were then added to the topology
+     * @throws IllegalArgumentException if controllers were added to a topology that was read from a running cluster. To add controllers,
+     *     declare all nodes with {@link #builder}, call {@link #changeFrom}, and generate the files from {@link TopologyChange#topology()}
      */
     public void requireNoSecondQuorum() {
         RunningNodes.requireNoSecondQuorum(this);

@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #latest()}, {@link #liveness()} and {@link #readiness()} never block, regardless of the state of the cluster.
  *   <li>Unknown state is never reported as healthy. A snapshot lists the data that could not be read, and the readiness check fails if the
  *       snapshot is too old.
- *   <li>The monitor survives a full outage. After three polls without a response, it backs off: instead of reading the cluster, it sends
- *       one lightweight request at growing intervals of up to six polls. At the polls in between, it only tests whether a bootstrap server
- *       responds. If one does, the backoff ends, so reading resumes at the first poll after the outage. However, if the monitor's login or
- *       certificate was rejected, this test does not end the backoff.
+ *   <li>The monitor survives a full outage. After three polls without a response, it stops reading the cluster. At each poll, it then only
+ *       tries to connect to a bootstrap server, or sends a small admin request instead. It sends that request less and less often, but at
+ *       least once in about six poll intervals. Reading resumes when either succeeds. However, if the monitor's login or certificate was
+ *       rejected, connecting is not enough: reading resumes only when the admin request succeeds.
  *   <li>The monitor creates a new client if the old one does not recover from an outage. While every bootstrap address refuses connections,
  *       the monitor keeps its client closed, so that kafka-clients does not log connection errors.
  *   <li>Configs and log dirs are read at longer intervals, and immediately for new topics and brokers. A snapshot reports how old each part

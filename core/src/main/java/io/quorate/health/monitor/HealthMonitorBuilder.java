@@ -160,8 +160,8 @@ public final class HealthMonitorBuilder {
      * Makes the monitor assume that the principal may describe every topic. Kafka silently omits the topics that the principal may not
      * describe, so the monitor looks for {@linkplain io.quorate.cluster.TopicVisibility hidden topics} in the log dirs and the ACLs. It
      * cannot do so if the principal lacks DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. In those cases, the
-     * health check by default reports that the topic list may be incomplete. If the monitor detects that ACLs hide topics, this setting has
-     * no effect.
+     * health check normally reports that the topic list may be incomplete. This setting suppresses that report. Topics that the monitor
+     * finds to be hidden are still reported.
      *
      * @return this builder
      */

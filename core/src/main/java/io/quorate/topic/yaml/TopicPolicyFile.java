@@ -77,9 +77,9 @@ import java.util.List;
  *   <li>a {@code --create} that depends on an {@code if}, a {@code case} or a shell test, or is in a function that is never called directly
  *   <li>a {@code --create} that an earlier {@code exit}, {@code return} or {@code goto} can skip
  *   <li>a {@code --create} that is passed to another program or function, unless that is a known wrapper such as {@code sudo}
- *   <li>a topic command with {@code --replica-assignment} or {@code --alter}, even in a variable or a function
- *   <li>a {@code kafka-configs --alter} command for a topic, even in a variable or a function
- *   <li>a {@code --delete} of a topic that the script has already created, even in a variable or a function
+ *   <li>one of these commands, wherever it appears, even in the value of a variable or in the body of a function: a topic command with
+ *       {@code --replica-assignment} or {@code --alter}; a {@code kafka-configs --alter} command for a topic; or a {@code --delete} of a
+ *       topic that the script has already created
  *   <li>{@code rpk topic create}, {@code confluent kafka topic create} or {@code KAFKA_CREATE_TOPICS}
  * </ul>
  *

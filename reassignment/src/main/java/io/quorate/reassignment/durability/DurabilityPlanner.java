@@ -41,9 +41,9 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>The run waits until every replica is in the ISR.
  *   <li>Only then is {@code min.insync.replicas} raised, per topic and as the cluster's default. Raising it earlier would stop every
  *       {@code acks=all} producer of a partition whose ISR is not full yet. Before Kafka 3.7, a topic with fewer replicas than its min ISR
- *       rejects all {@code acks=all} writes. To protect topics that are created later, the run on those versions leaves the cluster's
- *       default unchanged if the new value would exceed {@code default.replication.factor}, or {@code offsets.topic.replication.factor}
- *       while {@code __consumer_offsets} does not exist yet.
+ *       rejects all {@code acks=all} writes. On those versions, the run therefore does not raise the cluster-wide min ISR if a topic
+ *       created later would have too few replicas. That is the case if the new value exceeds {@code default.replication.factor}. It is also
+ *       the case if {@code __consumer_offsets} does not exist yet and the new value exceeds {@code offsets.topic.replication.factor}.
  *   <li>If the policy was built with {@link DurabilityPolicy.Builder#exactly()}, the run lowers any {@code min.insync.replicas} above the
  *       policy's value. The run removes extra replicas only afterwards, because the reverse order would block producers.
  *   <li>Preferred leaders are spread over the brokers and then elected.

@@ -531,10 +531,11 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the interval between polls of the cluster. The default is 500 ms. Between polls, the run asks the controller which moves are
-         * still in progress, and polls early if enough of them have finished. If all moves have started and brokers respond slowly, polls
-         * can be up to four intervals apart. The run reads the number of copied bytes and the free disk space every 2 s. Once all moves
-         * have started, these reads can be up to 20 s apart on brokers with many replicas and ample free space.
+         * Sets the interval between polls of the cluster. The default is 500 ms. Each poll reads the state of the brokers and partitions.
+         * Between polls, the run makes a cheaper request that only lists the ongoing reassignments. The next poll happens early once a
+         * quarter of the ongoing moves have finished, or all of them if no move is left to start. If all moves have started and brokers
+         * respond slowly, polls can be up to four intervals apart. The run reads the number of copied bytes and the free disk space every
+         * 2 s. Once all moves have started, these reads can be up to 20 s apart on brokers with many replicas and ample free space.
          *
          * @param interval the poll interval; must be positive
          * @return this builder

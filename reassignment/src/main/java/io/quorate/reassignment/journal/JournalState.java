@@ -109,8 +109,9 @@ public final class JournalState implements Consumer<JournalRecord> {
     }
 
     /**
-     * {@return whether the run is {@linkplain #isResumable() resumable} and not {@linkplain #isIncomplete() incomplete}} The run is either
+     * {@return whether the run was started or resumed and has recorded no outcome since, not even {@code INCOMPLETE}} Such a run is either
      * still executing, or was cut off, for example by a crash or an error. If it was cut off, the executor's {@code resume()} continues it.
+     * The result is {@code false} if the plan is not completely written.
      */
     public boolean isInterrupted() {
         return isResumable() && !incomplete;

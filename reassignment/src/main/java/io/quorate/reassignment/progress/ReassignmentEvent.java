@@ -73,8 +73,8 @@ public sealed interface ReassignmentEvent {
      *
      * @param partition the partition
      * @param state the final state
-     * @param detail the reason why the move did not complete, if the state is not {@code DONE}. For {@code DONE}, the text is empty, unless
-     *     a cancellation rolled the move back; the text then names the restored replicas
+     * @param detail why the move did not complete, if the state is not {@code DONE}. If the run is cancelled and moves a partition back,
+     *     that reverse move ends as {@code DONE}, and the text names the restored replicas. For any other {@code DONE}, the text is empty
      */
     record MoveSettled(TopicPartition partition, MoveState state, String detail) implements ReassignmentEvent {
         @Override

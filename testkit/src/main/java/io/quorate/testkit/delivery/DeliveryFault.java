@@ -42,10 +42,9 @@ public enum DeliveryFault {
      * <p>By default, the fault is skipped on a {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn shared or existing cluster}, where
      * it could rewind the groups of other applications. Also by default, the fault does not rewind a group that commits its offsets in the
      * same transaction as its output, because a crash cannot lose that commit and keep the output. To lift both restrictions, select the
-     * fault with {@link DeliveryCheck#faults}.
-     *
-     * <p>What counts as a group's output depends on how you run the application. If you use {@code restartWith}, every topic counts. If you
-     * use {@code application}, only the output topic, changelog topics, and topics that another group reads count.
+     * fault with {@link DeliveryCheck#faults}. By default, with {@code restartWith}, a group is not rewound if its offsets are committed in
+     * a transaction that writes to any topic. With {@code application}, the group is spared only if that transaction writes to the output
+     * topic, a changelog topic, or a topic that another group reads.
      */
     LOST_COMMIT,
     /**
@@ -61,9 +60,9 @@ public enum DeliveryFault {
      * to 78 bytes, which still admits transaction markers. If the application exits or stalls, the check restarts it. The fault is skipped
      * before Kafka 2.3, and on a shared or existing cluster.
      *
-     * <p>If you do not use {@link DeliveryCheck#application}, this fault is off by default. To turn it on, select it with
-     * {@link DeliveryCheck#faults}, and leave out {@link #CRASH_DURING_OUTAGE}. The check takes a selection with both faults to be a
-     * blanket selection such as {@code values()}, and runs neither fault.
+     * <p>Without {@link DeliveryCheck#application}, this fault runs only if you pass it to {@link DeliveryCheck#faults} and do not also
+     * pass {@link #CRASH_DURING_OUTAGE}. If you pass both, as {@code faults(values())} does, the check assumes that you did not ask for
+     * this fault specifically, and skips it. {@code CRASH_DURING_OUTAGE} is skipped too, because it needs {@code application}.
      */
     FAILED_SENDS,
     /**

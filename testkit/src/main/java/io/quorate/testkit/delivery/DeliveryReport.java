@@ -168,12 +168,12 @@ public final class DeliveryReport {
      *
      * <p>This assertion also fails if the application writes to a topic with only one replica, because one failed disk would lose records.
      * The check looks for such topics only if it uses {@link DeliveryFault#KILL_LEADER} on a cluster that has several brokers and is
-     * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn owned by the test}. In two cases, the topic may have one replica only
-     * because of the test setup, so {@link #assertConclusive} fails instead of this assertion:
+     * {@linkplain io.quorate.testkit.cluster.TestCluster#isOwn owned by the test}. In two cases, the test setup, not the application, may
+     * be to blame for the single replica. Then {@link #assertConclusive} fails instead of this assertion:
      *
      * <ul>
      *   <li>The topic was created during the run, and the cluster's default replication factor is 1.
-     *   <li>The check did not use {@link DeliveryCheck#application}.
+     *   <li>The check did not start the application ({@link DeliveryCheck#application}), so the topic may differ from the real one.
      * </ul>
      *
      * @return this
