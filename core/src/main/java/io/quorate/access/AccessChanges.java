@@ -38,10 +38,10 @@ import org.apache.kafka.common.acl.AclBinding;
  *   <li>If the policy declares ALLOW ACLs that replace an old ALLOW, the old ALLOW is removed only after the new ACLs exist. If any ACL of
  *       the plan cannot be created, no ACL is removed.
  *   <li>If the policy declares DENY ACLs that replace an old DENY, the old DENY is removed only after the new ACLs exist.
- *   <li>Removing a DENY lets the ALLOW ACLs that it restricts take effect, so the plan first removes those that are undeclared. However,
- *       the plan cannot remove an ALLOW on a resource that the policy does not {@linkplain io.quorate.topic.Ownership manage exclusively}.
- *       In that case the DENY stays too, and is reported as undeclared. To keep the DENY, declare it in the policy. To have it removed,
- *       declare an ALLOW for the denied access.
+ *   <li>Before the plan removes a DENY, it removes any undeclared ALLOW that the DENY overrides, because that ALLOW would otherwise take
+ *       effect. If such an ALLOW is on a resource that the policy does not {@linkplain io.quorate.topic.Ownership manage exclusively}, both
+ *       ACLs stay, and the DENY is reported as undeclared. To resolve this, declare either the DENY (it then stays) or an ALLOW for the
+ *       denied access (the DENY is then removed).
  *   <li>If {@code allow.everyone.if.no.acl.found} is set or cannot be read, a resource without ACLs may be open to everyone. The last
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If the policy declares
  *       no ACL for the resource, the removal needs an {@link AccessConsent} that names the resource and accepts {@link Risk#UNKNOWN_OWNER}.

@@ -18,8 +18,8 @@ public record Caller(Optional<String> principal, boolean isSuperUser) {
 
     /**
      * Returns a caller with the given principal. Quorate protects the permissions that the ACLs give this principal on the cluster
-     * resource. A principal that the ACLs do not allow to alter the cluster can change ACLs only as a super user, so Quorate assumes that
-     * it is one.
+     * resource. If the ACLs do not give this principal {@code ALTER} on the cluster, Quorate assumes that it is a super user, because it
+     * could not otherwise change ACLs.
      *
      * <p>However, Quorate treats the caller as {@link #unknown()} if its name appears to be misspelled. A name appears misspelled if it
      * lacks a principal type such as {@code User:}. It also appears misspelled if the principal may not alter the cluster and has a name

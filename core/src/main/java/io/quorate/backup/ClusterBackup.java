@@ -55,8 +55,9 @@ public record ClusterBackup(
     /**
      * The kinds of data that a backup omits. Each backup file repeats this list.
      *
-     * <p>Although the last entry names share groups and Streams groups, {@link io.quorate.backup.observe.ClusterExport} does back them up.
-     * If a backup contains at least one share group or Streams group, that entry in its file names only the groups of Connect workers.
+     * <p>The last entry says that share groups, Streams groups and Connect worker groups are omitted. In fact,
+     * {@link io.quorate.backup.observe.ClusterExport} backs up share and Streams groups. If a backup contains such a group, the last entry
+     * in the backup file mentions only Connect worker groups.
      */
     public static final List<String> NOT_CONTAINED = List.of(
             "records, and the metadata log of the controllers",

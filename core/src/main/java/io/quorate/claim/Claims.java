@@ -106,8 +106,9 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return a copy for work that you do while you hold the given claim} Each claim taken through the copy is a child of that
-     * <em>parent</em> claim. Neither the parent nor its ancestors block a child. If the parent is lost, its children are lost too.
+     * {@return a copy for work that you do while you hold the given claim} The given claim becomes the parent of every claim taken through
+     * the copy. A child does not conflict with its parent or the parent's ancestors, so your own claim does not block your work. If the
+     * parent is lost, its children are lost too.
      * @param claim a claim that the caller holds
      */
     public Claims under(HeldClaim claim) {

@@ -14,8 +14,8 @@ import java.util.List;
  *   <li>For a transactional producer, {@code transaction.timeout.ms} and {@code max.block.ms}, each minus the same margin. For example,
  *       Streams with {@code exactly_once_v2} has a default transaction timeout of 10 s, so the audit reports 8 s (rounded down).
  *   <li>The time that the producer takes to use up its {@code retries}: the sum of the retry backoffs, each as short as Kafka's random
- *       jitter allows. One retry can happen without a backoff, when the partition gets a new leader. To cover the worst case, the sum omits
- *       the longest backoff, so this limit is zero if {@code retries} is 0 or 1.
+ *       jitter allows. The producer can skip one backoff when the partition gets a new leader, and so runs out of retries sooner. The audit
+ *       assumes that the longest backoff is the one skipped. This limit is therefore zero if {@code retries} is 0 or 1.
  * </ul>
  *
  * <p>The duration applies to records that are already in the producer's buffer. When {@code buffer.memory} is full, {@code send} blocks,

@@ -116,9 +116,9 @@ public final class GroupChanges {
      * This method does not contact the cluster. If the plan is outdated, {@link #apply} later refuses it and reports what has changed.
      *
      * <p>If the plan's only problem was that the group had members, you can restore the plan and apply it once the members have stopped.
-     * The members may have committed further offsets in the meantime. {@link #apply} normally refuses a plan whose committed offsets have
-     * changed, but accepts this progress in two cases. If the plan rewinds the group, the group also rereads the newly consumed records. If
-     * the plan only skips forward, the group keeps every committed offset that is already past the target offset.
+     * The members may have committed further offsets in the meantime. For such a plan, {@link #apply} accepts committed offsets that have
+     * advanced, provided that the plan moves at least one offset. If the plan moves any offset backward, every partition is reset to its
+     * target, so the group may also reread newly consumed records. Otherwise, a partition that is already past its target keeps its offset.
      *
      * @param json the result of {@link ResetPlan#toJson()}
      * @return the plan, with the same {@link ResetPlan#fingerprint() fingerprint} as the original plan

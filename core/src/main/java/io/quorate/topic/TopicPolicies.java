@@ -72,8 +72,9 @@ public final class TopicPolicies {
 
     /**
      * Merges several declarations, for example one for each team. The patterns and rules of each declaration still apply only to that
-     * declaration's owned names. However, if any declaration is {@linkplain Builder#exact() exact}, undeclared topics are violations under
-     * the owned names of all of them. If a declaration owns no names, its patterns apply to the names that no other declaration owns.
+     * declaration's owned names. However, if one declaration is {@linkplain Builder#exact() exact}, the whole merged result is exact: an
+     * undeclared topic is a violation if any of the declarations owns its name. If a declaration owns no names, its patterns apply to the
+     * names that no other declaration owns.
      *
      * @param declarations the declarations
      * @return the merged policies
@@ -117,9 +118,9 @@ public final class TopicPolicies {
     /**
      * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} Only these rules are written to a policy file.
      *
-     * <p>After a {@link #merge}, validation checks the rules of every declaration, but this method returns only the rules of the first
-     * declaration that has any. If two or more declarations own names, this method skips those declarations, because the rules of each
-     * cover only some of the owned topics. For example, if you merge two teams' declarations and each owns a prefix, the result is empty.
+     * <p>After a {@link #merge}, validation checks the rules of every declaration, but this method returns at most one rule set: the first
+     * one that covers all the merged topics. If several declarations have owned names, none of their rule sets covers all topics, so only a
+     * declaration without owned names can supply the result. Without such a declaration, the result is empty.
      */
     public TopicRules rules() {
         return scopes.stream()

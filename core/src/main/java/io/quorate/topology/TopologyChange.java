@@ -126,9 +126,9 @@ public final class TopologyChange {
      * {@code KubernetesManifests}. With a dynamic quorum, the generated files deliberately name no initial voters, so that a node with
      * empty storage cannot bootstrap a second quorum.
      *
-     * <p>The result is the topology that you declared, adjusted so that the nodes that stay in the cluster do not move. On Kubernetes, each
-     * of them keeps its {@linkplain ClusterTopology#podNames() pod name}. Each also keeps its current rack if you assigned racks with
-     * {@link ClusterTopologyBuilder#spreadOver}.
+     * <p>The result is the topology that you declared, with two adjustments, so that adding or removing nodes does not change the identity
+     * of the others. A remaining node keeps its Kubernetes {@linkplain ClusterTopology#podNames() pod name}. It also keeps its current
+     * rack, even if {@link ClusterTopologyBuilder#spreadOver} would now assign another.
      */
     public ClusterTopology topology() {
         return topology;

@@ -304,10 +304,9 @@ public final class Reassignments {
      * Uses only the journal to resume a durability run that stopped early while it was moving replicas. A run that stopped in any other
      * step needs no cleanup and has no entry in the journal; to continue it, make a new plan.
      *
-     * <p>If a broker died while it was receiving replicas, the resumed run sends the unfinished copies to another broker. However, a
-     * durability run cannot be resumed while an offline broker holds a complete replica of any partition, even one that this run copied. So
-     * if the dead broker holds more than unfinished copies, start the broker and then resume the run. Alternatively, run a decommission
-     * plan for the broker, using this journal, and then make a new durability plan.
+     * <p>You can resume while a broker is offline only if all its replicas are unfinished copies; the run sends those to another broker. If
+     * the offline broker has any complete replica, including one that this run created, start the broker before you resume. Alternatively,
+     * run a decommission plan for the broker, using this journal, and then make a new durability plan.
      *
      * @return the run; empty if there is none
      * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive

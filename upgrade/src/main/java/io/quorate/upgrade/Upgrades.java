@@ -256,8 +256,9 @@ public final class Upgrades {
      * run uses the plan that is stored in the journal. This method never begins a new finalization. It also resumes a run that was blocked
      * or deliberately aborted. To resume only after a crash, first check that {@link #status()} reports no {@link UpgradeStatus#outcome()}.
      *
-     * <p>If a secret is missing, the rolling phase cannot resume. Before this method throws, it starts the nodes that the run left stopped,
-     * so that they are not down while you look for the secret. A node stays down if its update was interrupted or has failed.
+     * <p>The journal does not store the values of secret configs, so you must pass them again. If one that the rolling phase needs is
+     * missing, this method starts the nodes that the run left stopped, so that they are not down while you look for it, and then throws
+     * {@code UpgradeRefusedException}. A node stays down if its update was interrupted or has failed.
      *
      * @param secrets the values of the secret configs that the plan sets, by config key; the journal does not store them. If a config is
      *     set for only one node or role, prefix its key, as in {@code 2/ssl.key.password} or {@code broker/ssl.key.password}

@@ -142,8 +142,8 @@ public final class AccessOperations {
 
     /**
      * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for the ACL's
-     * principal, because someone may have added the ACL deliberately. The given ACLs are grouped by principal and resource. If no ACL of a
-     * group exists in the cluster, applying the plan reports a failure, so that a misspelled name is not mistaken for revoked access.
+     * principal, because someone may have added the ACL deliberately. Applying the plan reports a failure if, for some principal and
+     * resource, none of the given ACLs exists in the cluster. A misspelled name therefore does not look like a successful removal.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept

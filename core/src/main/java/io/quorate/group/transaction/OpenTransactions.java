@@ -47,9 +47,9 @@ import org.apache.kafka.common.TopicPartition;
  * that {@code DESCRIBE} permission, the coordinators may hide a transaction. A transaction that is open in a partition but that no
  * coordinator lists is then reported as {@code UNKNOWN}, not as hanging.
  *
- * <p>If a missing ACL prevents a read, the result includes a {@link Gap} that describes the failed read. However, transactions that are too
- * young to be reported need not cause a gap. Even without {@code READ}, the search can check their age with an offset lookup by timestamp,
- * which needs only {@code DESCRIBE} on the topic. The gap is omitted if all of the following hold:
+ * <p>Only transactions older than a threshold are reported. Without {@code READ} on a topic, the search cannot list a partition's open
+ * transactions, which normally causes a {@link Gap}, like any denied read. The search can still check their age with an offset lookup by
+ * timestamp, which needs only {@code DESCRIBE}. It reports no gap for that partition if all of the following hold:
  *
  * <ul>
  *   <li>The lookup shows that the affected transactions are younger than {@link #LONGER_THAN_ALLOWED}.

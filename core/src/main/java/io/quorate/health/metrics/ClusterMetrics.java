@@ -192,11 +192,11 @@ public final class ClusterMetrics implements MeterBinder, AutoCloseable {
          * each criterion only breaks the ties of the previous one:
          *
          * <ol>
-         *   <li>The monitor has seen the group active (with members, or consuming) in the last 24 hours. A group that stopped before the
-         *       monitor started was never seen active, so it ranks below all running groups.
-         *   <li>The group is stalled, stopped or rewound.
-         *   <li>The group was active more recently.
-         *   <li>The group has the larger lag on a single partition.
+         *   <li>Groups that the monitor has seen active (with members, or consuming) in the last 24 hours come first. Activity from before
+         *       the monitor started does not count.
+         *   <li>Stalled, stopped or rewound groups come first.
+         *   <li>Groups that were active more recently come first.
+         *   <li>Groups with a larger lag on a single partition come first.
          * </ol>
          *
          * @param groups the maximum number of groups; must not be negative

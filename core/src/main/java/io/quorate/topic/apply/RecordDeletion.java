@@ -104,9 +104,9 @@ public final class RecordDeletion {
      * nothing.
      *
      * <p>Kafka's timestamp lookup treats records without a timestamp as old, although their age is unknown. This method therefore fetches
-     * the last record that would be deleted. If that record is older than the cutoff time, the plan deletes it and all preceding records,
-     * with or without a timestamp. If the fetched record has no timestamp, the plan deletes only up to the last record that is known to be
-     * old, and includes a note. The fetch needs READ on the topic, and an instance from {@code Quorate.connect} or {@link #checkWith}.
+     * the last record that would be deleted. If that record has a timestamp, it is older than the cutoff, and so is everything written
+     * before it; the plan deletes all of these. Otherwise, the plan goes no further than the last record with a timestamp before the
+     * cutoff, and includes a note. The fetch needs READ on the topic, and an instance from {@code Quorate.connect} or {@link #checkWith}.
      *
      * <p>If the record cannot be fetched, the plan says so, because it may delete recent records that have no timestamp. The plan still
      * detects and keeps records without a timestamp in these cases:

@@ -76,15 +76,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The reconciler learns the cluster's defaults from a {@code validateOnly} request to create a topic with one partition. That request
  * counts against a controller mutation quota. If the cluster has dedicated controllers, the response does not reflect a min ISR that is set
- * only on the brokers. To read that value, the reconciler needs {@code DESCRIBE_CONFIGS} on the cluster. If neither that request nor a
- * broker's configs reveal the defaults, the reconciler sets no min ISR, so the new topic inherits the default. The topic then gets one
- * replica on each broker if the cluster has up to three brokers, and the default replication factor otherwise.
+ * only on the brokers. To find such a value, the reconciler also reads a broker's configs, which needs {@code DESCRIBE_CONFIGS} on the
+ * cluster. If neither the {@code validateOnly} request nor the broker's configs reveal the defaults, the reconciler sets no min ISR, so the
+ * new topic inherits the default. The topic then gets one replica on each broker if the cluster has up to three brokers, and the default
+ * replication factor otherwise.
  *
  * <p>While a topic is being reassigned by any client, the reconciler adds no partitions to it, and compares the declared replication factor
- * with the one that the topic will have afterwards. Without {@code DESCRIBE} on the cluster, the reconciler cannot list reassignments. If a
- * partition then has more replicas than declared and a replica is out of sync, the replication factor is reported as not verified. Even
- * with that ACL, a broker may still report the old replicas of a reassignment that has just completed. So if a partition has more replicas
- * than declared and an out-of-sync replica on a running broker, the reconciler rereads the topic for up to 5 s before it reports a drift.
+ * with the one that the topic will have afterwards. A partition may be in a reassignment if it has more replicas than declared and one of
+ * them is out of sync. If the reconciler cannot list reassignments (it needs {@code DESCRIBE} on the cluster), it reports that partition's
+ * replication factor as not verified. A partition can also look like this just after a reassignment, because metadata lags. If the
+ * out-of-sync replica is on a running broker, the reconciler therefore rereads the topic for up to 5 s before reporting a drift.
  *
  * <p>The risk of a config change can depend on defaults that the topic inherits, and brokers can have different defaults. The reconciler
  * therefore reads the defaults of each broker, including synonyms such as {@code log.retention.hours}. These cases are special:

@@ -27,10 +27,10 @@ import java.util.stream.Collectors;
  *
  * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. Raising the
  * cluster-wide default of {@code min.insync.replicas} would therefore block writes to new topics if the brokers create them with too few
- * replicas. If new topics would have too few replicas, a plan raises {@code min.insync.replicas} on each topic but not the cluster default,
- * and the checklist accepts that. The {@link Line} for {@code min.insync.replicas} then names the broker configs, such as
- * {@code default.replication.factor}, that you must raise before the default can be raised. That line still checks every topic that the
- * policy covers, so it fails if a topic was created after planning and inherits the low default.
+ * replicas. In that case (only before 3.7), the plan sets {@code min.insync.replicas} on each existing topic and leaves the cluster default
+ * unchanged. The checklist does not fail because of the low default. The {@link Line} for {@code min.insync.replicas} then names the broker
+ * configs, such as {@code default.replication.factor}, that you must raise before the default can be raised. That line still checks every
+ * topic that the policy covers, so it fails if a topic was created after planning and inherits the low default.
  *
  * @param lines one line per check; a check that could not be evaluated is not met
  */

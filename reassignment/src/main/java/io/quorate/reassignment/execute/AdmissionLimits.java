@@ -16,9 +16,9 @@ import java.util.Optional;
  * reassignment of one partition. The limits affect load and speed, but not safety.
  *
  * <p>Concurrent copies share a broker's throttle, and a copy never finishes if its share is below the partition's write rate. By default, a
- * throttled run therefore copies only a few large replicas at a time. A replica is large if it exceeds 1 MiB, and copying it would take at
- * least two seconds even with the whole throttle to itself: at 10 MB/s, that is 20 MB or more. If the run's poll interval is longer than
- * two seconds, that interval is the threshold instead. These extra limits apply to large replicas:
+ * throttled run therefore copies only a few large replicas at a time. A replica is large if both conditions hold: it exceeds 1 MiB, and
+ * copying it at the full throttle rate takes at least two seconds (or one poll interval of the executor, if that is longer). At 10 MB/s,
+ * replicas of 20 MB or more are large. These extra limits apply to large replicas:
  *
  * <ul>
  *   <li>At most three are copied to or from a broker at a time. With a throttle above 150 MB/s, the limit is one for each 50 MB/s.

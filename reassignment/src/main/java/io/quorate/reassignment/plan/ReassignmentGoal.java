@@ -176,8 +176,9 @@ public sealed interface ReassignmentGoal {
      *
      * <p>Usage includes files that are not replicas. Kafka deletes moved replicas after {@code log.segment.delete.delay.ms} (one minute by
      * default). The run waits for the deletion and then checks the disks. Because producers keep writing, the check lets a disk exceed the
-     * limit by the byte tolerance: with the default of 5 %, a limit of 0.8 allows a usage of about 0.84. This margin is at most half of the
-     * space that the limit leaves free. If a disk is fuller than the check allows, the run ends as {@code INCOMPLETE}.
+     * limit by the byte tolerance: with the default of 5 %, a limit of 0.8 allows a usage of about 0.84. For high limits, the check allows
+     * less: never more than halfway between the limit and a full disk. For example, a limit of 0.95 allows 0.975. If a disk is fuller than
+     * the check allows, the run ends as {@code INCOMPLETE}.
      *
      * @param mostUsed the highest allowed disk usage as a fraction, for example 0.8
      */
@@ -211,7 +212,7 @@ public sealed interface ReassignmentGoal {
      * move. For example, with the default tolerance of 5 % and 1,000 GB of such replicas, the threshold is 20 GB.
      *
      * <p>If a replica fits nowhere else, the plan may put a log dir slightly over its limit: by up to a fifth of the byte tolerance, which
-     * is 1 % of the limit by default. This excess is only about half of the threshold, so it causes no moves in the next plan.
+     * is 1 % of the limit by default. The next plan normally leaves this excess alone, because it is below the threshold.
      *
      * @param brokers the node ids of the brokers; empty for all
      */

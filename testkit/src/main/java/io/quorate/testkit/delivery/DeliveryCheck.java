@@ -150,8 +150,8 @@ public final class DeliveryCheck {
      *
      * <p>If your call hands items to a thread pool, the pool can swap two in-flight items of a key before the producer sees them. The check
      * recognizes a swap by the pool from the timestamps in the {@code RecordMetadata}: the earlier item has the later timestamp. Before the
-     * first fault, a difference of up to 250 ms is tolerated as thread scheduling, and a larger one is reported as reordering. From the
-     * first fault on, swaps by the pool are ignored, because any thread pool can reorder its sends during a fault.
+     * first fault, such a swap is reported as reordering only if the two timestamps are more than 250 ms apart. Thread scheduling can cause
+     * smaller swaps. From the first fault on, swaps by the pool are ignored, because any thread pool can reorder its sends during a fault.
      *
      * @param input the call, which is made from one thread per key
      * @return this
@@ -304,9 +304,9 @@ public final class DeliveryCheck {
      * <code>${quorate.instance}</code>. If either instance exits, or the new instance joins no group, the check falls back to stopping and
      * starting the application, and the report says so.
      *
-     * <p>While both instances run, the old one has to keep working: if the output stalls for 8 seconds plus {@link #timeout}, the check
-     * fails instead of restarting the application. The new instance, however, may be an idle standby, so items can wait in its partitions.
-     * A stall is therefore allowed if the rebalance has ended and the old instance has caught up on its own partitions.
+     * <p>While both instances run, the check fails if a key has no output for 8 seconds plus the {@link #timeout}. There is one exception,
+     * because the new instance may be a standby that is assigned partitions but does not process them yet: the check does not fail if the
+     * rebalance has ended and the old instance has caught up on its own partitions.
      *
      * <p>If the instances share a {@code group.instance.id}, the new one replaces the old one without a rebalance, and the report states
      * that the handover of partitions was not tested.

@@ -91,9 +91,9 @@ public interface ZooKeeperNodes {
      * Reads the state znodes of partitions. A ZooKeeper controller uses the version of a state znode as the partition epoch. A rollback
      * must therefore raise each version to at least the partition epoch that the brokers received from KRaft.
      *
-     * <p>The default implementation returns no states, so a rollback cannot raise the versions. To keep older implementations working, the
-     * rollback then continues if {@link #readClusterId()} returns empty (also the default), and warns that partitions may be unavailable.
-     * If {@code readClusterId()} returns an id but this method returns no states, the rollback is refused.
+     * <p>The default implementation returns no states, so a rollback cannot raise the versions. If you override {@link #readClusterId()} to
+     * return an id, you must override this method too, or the rollback is refused. An implementation that overrides neither is treated as
+     * one that predates these methods: the rollback continues, and warns that partitions may be unavailable.
      *
      * @param partitions the partitions to read; may be all partitions of the cluster
      * @return the states, without partitions whose znode does not exist
