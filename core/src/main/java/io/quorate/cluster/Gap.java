@@ -8,9 +8,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 /**
  * Something that could not be read from the cluster, and why.
  *
- * <p>If Quorate throws an exception because of a gap, the exception's {@code getCause()} has the class of the Kafka error that prevented
- * the read. If there was no Kafka error, as with a gap that you create from your own text, the class is {@code AuthorizationException} for
- * a {@code DENIED} gap, and {@code TimeoutException} for an {@code UNREACHABLE} gap.
+ * <p>If Quorate throws an exception because of a gap, the cause is a new exception of the same type as the Kafka error that prevented the
+ * read. Some gaps have no Kafka error, such as those that you construct yourself. The type is then {@code AuthorizationException} for a
+ * {@code DENIED} gap, and {@code TimeoutException} for an {@code UNREACHABLE} gap.
  *
  * @param subject the requested data, for example {@code configs of topic orders}
  * @param kind the category of the failure, such as a missing resource, denied access or a timeout

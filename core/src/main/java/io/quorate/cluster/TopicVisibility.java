@@ -16,7 +16,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * you decide anything about a whole broker or cluster. Immutable.
  *
  * <p>To verify a listing, Quorate collects topic names from the ACLs and the brokers' log dirs, and tries to describe those that the
- * listing lacks. If Kafka denies access to a topic from a log dir, that topic is known to be hidden.
+ * listing lacks. If Kafka denies access to a topic that was found in a log dir, that topic is known to be hidden.
  *
  * <p>By default, if topics are hidden or the listing cannot be verified, Quorate's health check reports the cluster's health as
  * {@code UNKNOWN}, and Quorate's metrics report the totals of unhealthy partitions as {@code NaN}. In two cases, an unverified listing
@@ -103,8 +103,8 @@ public final class TopicVisibility {
 
     /**
      * {@return the visibility under the assumption that the principal sees every topic} Only {@code UNKNOWN} changes: it becomes
-     * {@code ASSUMED_COMPLETE}. However, it stays {@code UNKNOWN} if the verification failed because an ACL denies the principal a
-     * particular topic name or prefix. That ACL contradicts the assumption, even if no matching topic is known to exist.
+     * {@code ASSUMED_COMPLETE}. However, it stays {@code UNKNOWN} if the verification failed because an ACL denies the principal access to
+     * a particular topic name or prefix. That ACL contradicts the assumption, even if no matching topic is known to exist.
      */
     public TopicVisibility acknowledged() {
         return acknowledgeable ? new TopicVisibility(Status.ASSUMED_COMPLETE, Set.of(), Optional.empty(), false) : this;

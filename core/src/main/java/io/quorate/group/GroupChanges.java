@@ -116,9 +116,12 @@ public final class GroupChanges {
      * This method does not contact the cluster. If the plan is outdated, {@link #apply} later refuses it and reports what has changed.
      *
      * <p>If the plan's only problem was that the group had members, you can restore the plan and apply it once the members have stopped.
-     * The members may have committed further offsets in the meantime. For such a plan, {@link #apply} accepts committed offsets that have
-     * advanced, provided that the plan moves at least one offset. If the plan moves any offset backward, every partition is reset to its
-     * target, so the group may also reread newly consumed records. Otherwise, a partition that is already past its target keeps its offset.
+     * The members may have consumed more records since planning. What {@link #apply} does then depends on the changes that the plan lists:
+     * <ul>
+     *   <li>If the plan rewinds any partition, all partitions are reset to their targets, so the group also rereads those records.
+     *   <li>If the plan only skips records, a partition in which the group has already passed the target keeps its committed offset.
+     *   <li>If the plan changes no offset, it is refused, because applying it would now rewind the group.
+     * </ul>
      *
      * @param json the result of {@link ResetPlan#toJson()}
      * @return the plan, with the same {@link ResetPlan#fingerprint() fingerprint} as the original plan

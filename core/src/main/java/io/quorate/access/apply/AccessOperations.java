@@ -142,8 +142,8 @@ public final class AccessOperations {
 
     /**
      * Plans to remove exactly these ACLs. Changes nothing. Each removal needs consent to {@link Risk#UNKNOWN_OWNER} for the ACL's
-     * principal, because someone may have added the ACL deliberately. Applying the plan reports a failure if, for some principal and
-     * resource, none of the given ACLs exists in the cluster. A misspelled name therefore does not look like a successful removal.
+     * principal, because someone may have added the ACL deliberately. Quorate expects to find at least one of the given ACLs for each pair
+     * of principal and resource. If it finds none, a name may be misspelled, so applying the plan reports a failure.
      *
      * @param acls the ACLs; an empty collection removes nothing
      * @param consents the risks that you accept

@@ -81,7 +81,7 @@ public final class TopicDeletion {
      * <p>The deletion is also refused if any of the following has happened since planning:
      * <ul>
      *   <li>A group has started to read the topic.
-     *   <li>A group's lag has grown by more than new records explain, for example because its offsets were reset.
+     *   <li>A group's lag has grown by more than the number of new records, for example because its offsets were reset.
      *   <li>Records were written to the topic. However, new records do not block the deletion if the topic's newest record was less than a
      *       minute old at planning time, because the plan has then already warned that a producer may be running.
      * </ul>

@@ -84,10 +84,9 @@ import java.util.List;
  * </ul>
  *
  * <p>Despite these rules, a script may contain wait and retry loops, and may exit on an error or for {@code --help}. A {@code --create} may
- * also depend on a test of whether the broker is up or the topic exists. A function that contains one of these two tests counts as that
- * test, even if the function checks other things too. This class does not evaluate these tests, loop conditions, {@code break} or
- * {@code continue}. The policies can therefore include topics that the script would not create when it runs. Look for such topics when you
- * review the first plan made from a script.
+ * also depend on a test of whether the broker is up or the topic exists. The test may be inside a shell function that checks other things
+ * too. This class does not evaluate these tests, loop conditions, {@code break} or {@code continue}. The policies can therefore include
+ * topics that the script would not create when it runs. Look for such topics when you review the first plan made from a script.
  */
 public final class TopicPolicyFile {
     /** A file of 10,000 topics has about 2 MB. */

@@ -95,9 +95,9 @@ public interface BrokerLifecycle {
      * Returns the cluster id that the node's storage was formatted with, from {@code meta.properties}. Changes nothing.
      *
      * <p>If a controller's storage is empty, return {@link Observed#unavailable} with a {@link Gap} (the reason for missing data) of kind
-     * {@code FAILED}. The rollback of a ZooKeeper-to-KRaft migration starts stopped controllers, but skips a controller with this result,
-     * because a quorum with empty storage would delete every topic from ZooKeeper. The default kind, {@code UNSUPPORTED}, does not give
-     * this protection.
+     * {@code FAILED}. This matters because the rollback of a ZooKeeper-to-KRaft migration starts stopped controllers, and a quorum with
+     * empty storage would delete every topic from ZooKeeper. The rollback does not start a controller for which this method returns a
+     * {@code FAILED} gap. The default implementation returns an {@code UNSUPPORTED} gap, which does not give this protection.
      *
      * @param nodeId the node id
      * @return the id. If the id is unavailable, the coordinator cannot verify in advance that this instance manages the right cluster. It
