@@ -87,6 +87,8 @@ final class Environment implements AutoCloseable {
                         .nodes(3)
                         // As with KRaft: on a busy machine, no broker may lose its session.
                         .property("zookeeper.session.timeout.ms", "12000")
+                        // Before 2.7, a commit that waits for followers can miss their fetch and time out (KAFKA-8334).
+                        .property("offsets.commit.required.acks", "1")
                         .property("inter.broker.protocol.version", "2.6");
             case SINGLE_NODE -> builder.nodes(1);
             default ->
