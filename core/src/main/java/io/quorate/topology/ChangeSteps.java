@@ -65,13 +65,28 @@ final class ChangeSteps {
 
     private void durability() {
         SortedSet<Integer> joining = select(controllers, id -> !before.voters().contains(id));
-        if (controllers.size() > before.voters().size() || needsMoreReplicas()) {
+        if (needsDurabilityPlan()) {
             steps.add(new Step(
                     Action.MAKE_DURABLE,
                     joining,
                     "Run a durability plan, which adds " + (joining.isEmpty() ? "" : "voters and ")
                             + "missing replicas: " + policy()));
         }
+    }
+
+    /** Returns the min ISR to which the durability step raises the cluster's default; 0 without that step. */
+    int raisedMinIsr() {
+        return needsDurabilityPlan() ? minIsrOfPolicy() : 0;
+    }
+
+    private int minIsrOfPolicy() {
+        int replicas =
+                Math.min(after.durability().replicationFactor(), after.brokers().size());
+        return Math.min(after.durability().minInSyncReplicas(), Math.max(1, replicas - 1));
+    }
+
+    private boolean needsDurabilityPlan() {
+        return controllers.size() > before.voters().size() || needsMoreReplicas();
     }
 
     private boolean needsMoreReplicas() {
@@ -151,7 +166,7 @@ final class ChangeSteps {
                 Math.min(after.durability().replicationFactor(), after.brokers().size());
         int replicas = Math.max(2, declared);
         return "DurabilityPolicy.builder().replicationFactor(" + replicas + ").minInSyncReplicas("
-                + Math.min(after.durability().minInSyncReplicas(), replicas - 1) + ")"
+                + minIsrOfPolicy() + ")"
                 + (controllers.isEmpty()
                         ? ""
                         : ".controllers(" + (controllers.size() - (controllers.size() + 1) % 2) + ")")

@@ -17,6 +17,8 @@ import java.util.Set;
  * @param properties its static configuration; empty if that cannot be read, as for a dedicated controller
  * @param unknownKeys keys whose static value is hidden, or covered by a dynamic one
  * @param topicDefaults what its topics inherit, by their keys; Kafka's defaults may be missing
+ * @param dynamic the dynamic configs in effect, except secrets
+ * @param logDefaults the topic defaults in the file of a running broker, by broker key, including those that a dynamic config overrides
  */
 record FormerNode(
         Set<NodeRole> roles,
@@ -25,7 +27,9 @@ record FormerNode(
         Optional<String> pod,
         Map<String, String> properties,
         Set<String> unknownKeys,
-        Map<String, ConfigValue> topicDefaults) {
+        Map<String, ConfigValue> topicDefaults,
+        Map<String, ConfigValue> dynamic,
+        Map<String, String> logDefaults) {
 
     boolean isBroker() {
         return roles.contains(NodeRole.BROKER);

@@ -91,6 +91,16 @@ final class ObservedPredecessor {
                 unknown.add(key);
             }
         });
+        Map<String, ConfigValue> dynamic = new TreeMap<>(own.values());
+        dynamic.values()
+                .removeIf(value -> value.isHidden()
+                        || (value.source() != ConfigValue.Source.DYNAMIC_BROKER
+                                && value.source() != ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT));
+        Map<String, String> logDefaults = new TreeMap<>();
+        state.staticLogDefaults()
+                .getOrDefault(id, UNKNOWN)
+                .values()
+                .forEach((key, value) -> logDefaults.put(key, value.value()));
         Map<String, Endpoint> endpoints = endpoints(id, own);
         Optional<Broker> broker = state.broker(id);
         Optional<String> pod = Stream.concat(endpoints.values().stream(), broker.map(Broker::endpoint).stream())
@@ -104,7 +114,9 @@ final class ObservedPredecessor {
                 pod,
                 properties,
                 unknown,
-                InheritedConfigs.withSources(own));
+                InheritedConfigs.withSources(own),
+                dynamic,
+                logDefaults);
     }
 
     private Map<String, Endpoint> endpoints(int id, ConfigSet own) {

@@ -55,7 +55,9 @@ record Predecessor(
                                 Optional.ofNullable(pods.get(id)),
                                 topology.nodeProperties(id),
                                 Set.of(),
-                                topicDefaults(topology.nodeProperties(id)))));
+                                topicDefaults(topology.nodeProperties(id)),
+                                Map.of(),
+                                Map.of())));
         int usual = topology.durability().replicationFactor();
         int internal = topology.durability().internalReplicationFactor();
         return new Predecessor(

@@ -65,6 +65,7 @@ final class RemainingNode {
     private final TopologyNode node;
     private final Map<String, String> properties;
     private final String subject;
+    private final DynamicOverrides overrides;
 
     RemainingNode(Predecessor before, FormerNode former, ClusterTopology after, TopologyNode node) {
         this.before = before;
@@ -73,6 +74,7 @@ final class RemainingNode {
         this.node = node;
         this.properties = after.nodeProperties(node.nodeId());
         this.subject = "node " + node.nodeId();
+        this.overrides = new DynamicOverrides(node.nodeId(), former, properties);
     }
 
     List<String> problems() {
@@ -141,8 +143,9 @@ final class RemainingNode {
         }
     }
 
-    List<String> warnings() {
+    List<String> warnings(int raisedMinIsr) {
         List<String> warnings = new ArrayList<>(shorterRetention());
+        warnings.addAll(overrides.warnings(raisedMinIsr));
         if (former.isBroker() && Tiering.isEnabled(former.properties()) && !Tiering.isEnabled(properties)) {
             warnings.add("The new files turn off tiered storage, which loses the records that are only remote. To keep"
                     + " them, declare property(\"" + Tiering.BROKER_KEY
@@ -185,7 +188,7 @@ final class RemainingNode {
         Predecessor.topicDefaults(properties).forEach((key, value) -> now.replace(key, value.value()));
         former.topicDefaults().forEach((key, value) -> {
             was.replace(key, value.value());
-            if (value.source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT) {
+            if (value.source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT && !overrides.isChangedPin("log." + key)) {
                 now.replace(key, value.value());
             }
         });
@@ -204,6 +207,11 @@ final class RemainingNode {
         Set<String> keys = changedKeys();
         if (!former.hasProperties()) {
             keys.addAll(changedAnywhere);
+            // This file may lack the new spelling of a time, even if the others have it.
+            changedAnywhere.stream()
+                    .flatMap(key -> InheritedConfigs.synonyms(key).stream())
+                    .filter(properties::containsKey)
+                    .forEach(keys::add);
             keys.removeIf(key -> FIXED.contains(key) || IDENTITY.contains(key));
             if (!before.voters().equals(Predecessor.voters(after))) {
                 keys.add("controller.quorum.bootstrap.servers");
@@ -217,10 +225,14 @@ final class RemainingNode {
                     .filter(key -> needsSecrets
                             || key.equals("super.users")
                             || after.properties().containsKey(key))
-                    .filter(this::isUndisclosed)
+                    .filter(key -> isUndisclosed(key) && !overrides.keeps(key))
                     .forEach(keys::add);
         }
         return NodeEdits.of(keys, properties);
+    }
+
+    boolean hidesSuperUsers() {
+        return properties.containsKey("super.users") && isUndisclosed("super.users");
     }
 
     private boolean isUndisclosed(String key) {
@@ -245,6 +257,8 @@ final class RemainingNode {
             }
             return isUnreadable(key) || (was != null && now != null && TopologyComparison.same(was, now));
         });
+        keys.addAll(overrides.outdatedInFile());
+        keys.removeIf(overrides::keeps);
         return keys;
     }
 

@@ -78,9 +78,15 @@ public final class TopologyChange {
     private final List<Step> steps;
     private final List<String> warnings;
     private final Map<Integer, NodeEdits> edits;
+    private final boolean skipsSuperUsers;
 
     private TopologyChange(
-            ClusterTopology topology, List<Step> steps, List<String> warnings, Map<Integer, NodeEdits> edits) {
+            ClusterTopology topology,
+            List<Step> steps,
+            List<String> warnings,
+            Map<Integer, NodeEdits> edits,
+            boolean skipsSuperUsers) {
+        this.skipsSuperUsers = skipsSuperUsers;
         this.edits = Map.copyOf(edits);
         this.topology = topology;
         this.steps = List.copyOf(steps);
@@ -106,8 +112,9 @@ public final class TopologyChange {
                 remaining.put(id, new RemainingNode(before, former, after, after.node(id)));
             }
         });
+        ChangeSteps steps = new ChangeSteps(before, after, remaining);
         Set<String> warnings = new LinkedHashSet<>();
-        remaining.values().forEach(node -> warnings.addAll(node.warnings()));
+        remaining.values().forEach(node -> warnings.addAll(node.warnings(steps.raisedMinIsr())));
         if (after.brokers().stream()
                         .map(node -> node.rack().isPresent())
                         .distinct()
@@ -117,8 +124,9 @@ public final class TopologyChange {
                     "Only some brokers have a rack, so Kafka cannot place new topics by rack. Give each broker one.");
         }
         Map<Integer, NodeEdits> edits = NodeEdits.byNode(remaining);
-        return new TopologyChange(
-                after, new ChangeSteps(before, after, remaining).inOrder(edits), List.copyOf(warnings), edits);
+        boolean skipsSuperUsers = remaining.entrySet().stream()
+                .anyMatch(node -> node.getValue().hidesSuperUsers() && !edits.containsKey(node.getKey()));
+        return new TopologyChange(after, steps.inOrder(edits), List.copyOf(warnings), edits, skipsSuperUsers);
     }
 
     /**
@@ -156,8 +164,10 @@ public final class TopologyChange {
      * {@code UpgradeRequest.restartFor(change)} applies them.
      *
      * <p>If you passed the running cluster to {@code changeFrom}, rather than a declared topology, Quorate sees only the configs that the
-     * brokers report, not their files. A dynamic config hides the value in the file, so Quorate cannot tell whether that key changes, and
-     * omits it from the result. Brokers also do not report secrets, plugin settings or {@code super.users}, so a change to those settings
+     * brokers report. A declared retention or roll time is included whenever the file differs. Any other key is omitted while a different
+     * dynamic value overrides it, and {@link #warnings()} gives the call that applies it.
+     *
+     * <p>Brokers do not report secrets, plugin settings or {@code super.users}, so a change to those settings
      * alone causes no restart. If the node restarts for another reason, the result includes the topology's {@code super.users}, and every
      * secret or plugin setting that the topology declares as a property.
      *
@@ -186,7 +196,7 @@ public final class TopologyChange {
 
     /**
      * {@return the warnings to review before the first step} For example, there is a warning if a running node has a setting that is
-     * missing from its new properties file.
+     * missing from its new properties file, or if a dynamic config overrides a declared value.
      */
     public List<String> warnings() {
         return warnings;
@@ -200,6 +210,10 @@ public final class TopologyChange {
                         : "To change cluster " + topology.name() + ", finish each step before the next:");
         for (int i = 0; i < steps.size(); i++) {
             text.append("\n  ").append(i + 1).append(". ").append(steps.get(i).describe());
+        }
+        if (skipsSuperUsers) {
+            text.append("\nBrokers do not report super.users, so it was not compared. To change it, use"
+                    + " UpgradeRequest.restart().change(...).");
         }
         warnings.forEach(warning -> text.append("\nWarning: ").append(warning));
         return text.toString();

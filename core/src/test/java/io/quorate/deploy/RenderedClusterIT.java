@@ -128,7 +128,10 @@ class RenderedClusterIT {
             assertThat(seen.durability()).isEqualTo(topology.durability());
             assertThat(seen.failureTolerance().table())
                     .isEqualTo(topology.failureTolerance().table());
-            assertThat(topology.changeFrom(seen).describe()).isEqualTo("Cluster kafka already has this topology.");
+            assertThat(topology.changeFrom(seen).steps()).isEmpty();
+            assertThat(topology.changeFrom(seen).warnings()).isEmpty();
+            assertThat(topology.changeFrom(seen).describe().contains("super.users"))
+                    .isEqualTo(topology.nodeProperties(1).containsKey("super.users"));
         }
     }
 

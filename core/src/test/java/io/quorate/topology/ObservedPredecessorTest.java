@@ -32,6 +32,23 @@ class ObservedPredecessorTest {
 
     /** What brokers report that run from the topology's files, with further settings. An empty value removes one. */
     private static ClusterTopology running(ClusterTopology topology, Map<String, String> further, Set<Integer> down) {
+        return running(topology, further, down, Map.of());
+    }
+
+    private static ClusterTopology withDefault(ClusterTopology topology, String key, String value) {
+        return running(
+                topology,
+                Map.of(),
+                Set.of(),
+                Map.of(key, new ConfigValue(value, ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT)));
+    }
+
+    private static ClusterTopology running(
+            ClusterTopology topology,
+            Map<String, String> further,
+            Set<Integer> down,
+            Map<String, ConfigValue> dynamic) {
+        Map<Integer, ConfigSet> files = new HashMap<>();
         Map<Integer, ConfigSet> configs = new HashMap<>();
         for (TopologyNode node : topology.brokers()) {
             Map<String, String> file = new HashMap<>(topology.nodeProperties(node.nodeId()));
@@ -39,6 +56,8 @@ class ObservedPredecessorTest {
             file.values().removeIf(String::isEmpty);
             Map<String, ConfigValue> values = new HashMap<>();
             file.forEach((key, value) -> values.put(key, new ConfigValue(value, ConfigValue.Source.STATIC_BROKER)));
+            files.put(node.nodeId(), new ConfigSet(values));
+            values.putAll(dynamic);
             configs.put(node.nodeId(), new ConfigSet(values));
         }
         configs.keySet().removeAll(down);
@@ -55,6 +74,7 @@ class ObservedPredecessorTest {
                 .features(Observed.present(
                         new ClusterFeatures(Map.of("kraft.version", topology.quorum() == QuorumKind.DYNAMIC ? 1 : 0))))
                 .brokerConfigs(Observed.present(configs))
+                .staticLogDefaults(files)
                 .build());
     }
 
@@ -81,6 +101,122 @@ class ObservedPredecessorTest {
                         .changeFrom(live)
                         .describe())
                 .isEqualTo("Cluster kafka already has this topology.");
+    }
+
+    @Test
+    void aDeclaredTimeReplacesItsOldSpellingUnderAnyDynamicValue() {
+        for (String dynamic : List.of("2592000000", "7776000000", "1000")) {
+            TopologyChange change = with("log.retention.ms", "7776000000")
+                    .changeFrom(withDefault(with("log.retention.hours", "720"), "log.retention.ms", dynamic));
+
+            assertThat(change.newSettings(1)).isEqualTo(Map.of("log.retention.ms", "7776000000"));
+            assertThat(change.removedSettings(1)).containsExactly("log.retention.hours");
+            assertThat(change.describe().contains("this pin")).isEqualTo(dynamic.equals("2592000000"));
+            assertThat(change.describe().contains("configs()")).isEqualTo(!dynamic.equals("7776000000"));
+        }
+    }
+
+    @Test
+    void aPinGetsShorterOnlyWithADeclaredTimeAndAWarning() {
+        ClusterTopology live = withDefault(with("log.retention.ms", "2592000000"), "log.retention.ms", "2592000000");
+
+        assertThat(with("log.retention.ms", "1000").changeFrom(live).describe()).contains("may delete records");
+        assertThat(declared.changeFrom(live).describe()).isEqualTo("Cluster kafka already has this topology.");
+        TopologyChange hours = with("log.retention.hours", "2160").changeFrom(live);
+        assertThat(hours.removedSettings(1)).isEmpty();
+        assertThat(hours.describe())
+                .contains("set(\"log.retention.ms\", \"7776000000\")", "Also declare log.retention.ms");
+    }
+
+    @Test
+    void noFileLosesTheOldSpellingOfATimeWithoutGettingTheNewOne() {
+        ClusterTopology millis = with("log.retention.ms", "7776000000");
+
+        assertThat(millis.changeFrom(running(millis, Map.of("log.retention.hours", "720"), Set.of(4)))
+                        .newSettings(4))
+                .containsOnlyKeys("log.retention.ms");
+        assertThat(with("log.roll.jitter.ms", "5")
+                        .changeFrom(withDefault(with("log.roll.jitter.hours", "1"), "log.roll.jitter.ms", "9"))
+                        .steps())
+                .isEmpty();
+    }
+
+    @Test
+    void anOverriddenMinIsrIsAWarningUntilTheDefaultIsRaised() {
+        String key = "min.insync.replicas";
+        ClusterTopology weak =
+                declared.toBuilder().durability(Durability.of(3, 1)).build();
+        TopologyChange change = declared.changeFrom(withDefault(weak, key, "1"));
+
+        assertThat(change.newSettings(1)).doesNotContainKey(key);
+        assertThat(change.warnings())
+                .singleElement()
+                .asString()
+                .contains("Configs.cluster()).set(\"min.insync.replicas\", \"2\")");
+        assertThat(declared.changeFrom(withDefault(weak, key, "2")).warnings()).isEmpty();
+        assertThat(weak.changeFrom(withDefault(weak, key, "1")).describe())
+                .isEqualTo("Cluster kafka already has this topology.");
+    }
+
+    @Test
+    void aDurabilityStepRaisesTheMinIsrButDoesNotLowerIt() {
+        ClusterTopology single =
+                declared.toBuilder().durability(Durability.of(1, 1)).build();
+
+        assertThat(declared.changeFrom(withDefault(single, "min.insync.replicas", "1"))
+                        .describe())
+                .contains("minInSyncReplicas(2)")
+                .doesNotContain("Warning");
+        assertThat(declared.changeFrom(withDefault(single, "min.insync.replicas", "3"))
+                        .warnings())
+                .hasSize(1);
+    }
+
+    @Test
+    void aDeliberateOverrideIsNamedButJoinsNoRestart() {
+        for (String key : List.of(
+                "log.retention.ms", "message.max.bytes", "num.io.threads", "listener.name.client.max.connections")) {
+            ClusterTopology same = with(key, "16");
+            ClusterTopology live = running(
+                    same, Map.of(), Set.of(), Map.of(key, new ConfigValue("12", ConfigValue.Source.DYNAMIC_BROKER)));
+
+            assertThat(same.changeFrom(live).steps()).isEmpty();
+            assertThat(same.changeFrom(live).describe()).contains("Configs.broker(4)).set(\"" + key + "\", \"16\")");
+            assertThat(same.toBuilder()
+                            .property("num.partitions", "6")
+                            .build()
+                            .changeFrom(live)
+                            .newSettings(1))
+                    .containsOnlyKeys("num.partitions");
+        }
+    }
+
+    @Test
+    void aTopicDefaultReachesTheFileOnceTheDynamicValueAgrees() {
+        String key = "message.max.bytes";
+
+        assertThat(with(key, "2000")
+                        .changeFrom(withDefault(declared, key, "1000"))
+                        .steps())
+                .isEmpty();
+        assertThat(with(key, "2000")
+                        .changeFrom(withDefault(declared, key, "2000"))
+                        .newSettings(1))
+                .containsOnlyKeys(key);
+    }
+
+    @Test
+    void superUsersThatWereNotComparedAreMentioned() {
+        ClusterTopology secured = declared.toBuilder()
+                .security(TopologySecurity.builder("/secrets")
+                        .superUser("User:ANONYMOUS")
+                        .build())
+                .build();
+
+        assertThat(secured.changeFrom(running(secured, Map.of("super.users", ""), Set.of()))
+                        .describe())
+                .contains("already has this topology", "do not report super.users");
+        assertThat(secured.changeFrom(secured).describe()).doesNotContain("super.users");
     }
 
     private ClusterTopology with(String key, String value) {
