@@ -44,6 +44,14 @@ class ReleasedToolFilesTest {
                 .isEqualTo(Map.of("billing", new ResetTarget.Offsets(Map.of(ORDERS, 1L))));
     }
 
+    @Test
+    void offsetsMayHaveATitleAHeaderAndAnotherOrderOfColumns() throws IOException {
+        var billing = new ResetTarget.Offsets(Map.of(ORDERS, 5L, new TopicPartition("orders", 1), 7L));
+
+        assertThat(OffsetsCsv.read(ReleasedFile.of("a4920b2/offsets.csv").path()))
+                .isEqualTo(Map.of("billing", billing));
+    }
+
     private static Path file(String name) {
         return ReleasedFile.of("c83581d/" + name).path();
     }

@@ -4,6 +4,7 @@ package io.quorate.upgrade.lifecycle;
 import static io.quorate.upgrade.lifecycle.ScriptHost.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.ReleasedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,6 +155,31 @@ class NodeScriptHostTest {
         assertThat(obstacles(lifecycle))
                 .as("custom commands may use sudo only for changes")
                 .isEmpty();
+    }
+
+    @Test
+    void startsTheUnitsThatAReleasedScriptStopped() throws IOException {
+        releasedState("stopped");
+
+        lifecycle.start(FENCE, 1);
+
+        assertThat(Files.readAllLines(root.resolve("started"))).containsExactly("connect.service", "exporter.service");
+    }
+
+    @Test
+    void reportsTheUnitsAndTheJournalThatAReleasedScriptStarted() throws IOException {
+        Files.writeString(root.resolve("server.log"), "INFO of an earlier start\n");
+        host.program("bin/journalctl", "echo Error: LinkageError");
+        releasedState("started");
+
+        assertThat(lifecycle.serverLog(1).value()).contains(List.of("journal: Error: LinkageError"));
+        assertThat(host.run("", "errors").output()).contains("unit connect.service ", "unit exporter.service ");
+    }
+
+    private void releasedState(String name) throws IOException {
+        Files.move(ReleasedFile.of("a4920b2/node-state/" + name).copyTo(root), root.resolve("state"));
+        unit("connect.service", "inactive");
+        unit("exporter.service", "inactive");
     }
 
     private static List<String> obstacles(CommandLifecycle nodes) {
