@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.BrokerSettings;
+import io.quorate.internal.IgnoredDefaults;
 import io.quorate.internal.RetentionReset;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
@@ -12,32 +13,72 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * A dynamic retention is shorter than the one in a broker's file. A pin that hides an edit looks the same as a deliberate override.
+ * A dynamic retention is shorter than the one in a broker's file, or a broker's own is shorter than the cluster's dynamic default.
+ * A pin that hides an edit looks the same as a deliberate override.
  *
  * @param brokers their ids, by what they have
  */
 record RetentionOverridden(Map<Times, List<Integer>> brokers) implements SettingFinding {
+    private static final String KEY = RetentionReset.RETENTION;
+    private static final ConfigSet NONE = new ConfigSet(Map.of());
+
+    enum Kind {
+        CLUSTER_BELOW_FILE,
+        BROKER_BELOW_FILE,
+        BROKER_BELOW_CLUSTER
+    }
+
     /** In milliseconds, and -1 if unlimited. */
-    record Times(long dynamic, long file, boolean perBroker) {}
+    record Times(long dynamic, long overridden, Kind kind) {
+        String update() {
+            String set = ".set(\"" + KEY + "\", \"" + overridden + "\")";
+            return switch (kind) {
+                case CLUSTER_BELOW_FILE -> "ConfigUpdate.of(Configs.cluster())" + set + ".keepBrokerOverrides()";
+                case BROKER_BELOW_FILE -> "ConfigUpdate.of(Configs.broker(id))" + set;
+                case BROKER_BELOW_CLUSTER -> "ConfigUpdate.of(Configs.broker(id)).remove(\"" + KEY + "\")";
+            };
+        }
+    }
 
     static Optional<RetentionOverridden> find(ClusterState state) {
-        String key = RetentionReset.RETENTION;
+        // A broker that ignores the cluster's defaults might not fall back to them. It has a finding of its own.
+        Set<Integer> ignoring = IgnoredDefaults.byBroker(state).keySet();
         Map<Times, List<Integer>> brokers = new LinkedHashMap<>();
         BrokerSettings.byBroker(state).forEach((nodeId, broker) -> {
-            BrokerSettings file =
-                    BrokerSettings.of(state.staticLogDefaults().getOrDefault(nodeId, new ConfigSet(Map.of())));
-            if (broker.isDynamic(key) && file.effective(key).isPresent() && RetentionReset.keepsLess(broker, file)) {
-                Times times = new Times(
-                        RetentionReset.millis(broker, key).orElseThrow(),
-                        RetentionReset.millis(file, key).orElseThrow(),
-                        broker.at(ConfigValue.Source.DYNAMIC_BROKER, key).isPresent());
-                brokers.computeIfAbsent(times, any -> new ArrayList<>()).add(nodeId);
-            }
+            ConfigSet file = state.staticLogDefaults().getOrDefault(nodeId, NONE);
+            ConfigSet cluster =
+                    ignoring.contains(nodeId) ? NONE : state.clusterDefaults().orElse(NONE);
+            longestOverridden(broker, BrokerSettings.of(file), BrokerSettings.of(cluster))
+                    .ifPresent(times -> brokers.computeIfAbsent(times, any -> new ArrayList<>())
+                            .add(nodeId));
         });
         return brokers.isEmpty() ? Optional.empty() : Optional.of(new RetentionOverridden(brokers));
+    }
+
+    private static Optional<Times> longestOverridden(
+            BrokerSettings broker, BrokerSettings file, BrokerSettings cluster) {
+        boolean isOwn = broker.at(ConfigValue.Source.DYNAMIC_BROKER, KEY).isPresent();
+        if (isOwn && cluster.isDynamic(KEY) && isShorter(broker, cluster) && !isShorter(cluster, file)) {
+            return Optional.of(times(broker, cluster, Kind.BROKER_BELOW_CLUSTER));
+        }
+        return broker.isDynamic(KEY) && isShorter(broker, file)
+                ? Optional.of(times(broker, file, isOwn ? Kind.BROKER_BELOW_FILE : Kind.CLUSTER_BELOW_FILE))
+                : Optional.empty();
+    }
+
+    private static boolean isShorter(BrokerSettings one, BrokerSettings other) {
+        return other.effective(KEY).isPresent() && RetentionReset.keepsLess(one, other);
+    }
+
+    private static Times times(BrokerSettings broker, BrokerSettings overridden, Kind kind) {
+        return new Times(
+                RetentionReset.millis(broker, KEY).orElseThrow(),
+                RetentionReset.millis(overridden, KEY).orElseThrow(),
+                kind);
     }
 
     private String clauses(BiFunction<Times, String, String> text) {
@@ -60,9 +101,10 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
 
     @Override
     public String what() {
-        return "A dynamic log.retention.ms is shorter than the retention in the broker's file: "
+        return "A dynamic log.retention.ms overrides a longer retention: "
                 + clauses((times, ids) -> RetentionReset.describe(times.dynamic()) + " instead of "
-                        + RetentionReset.describe(times.file()) + " on " + ids)
+                        + (times.kind() == Kind.BROKER_BELOW_CLUSTER ? "the cluster's " : "the file's ")
+                        + RetentionReset.describe(times.overridden()) + " on " + ids)
                 + ".";
     }
 
@@ -78,11 +120,12 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
 
     @Override
     public String remedy() {
-        return "No action needed if that is intended. Otherwise set the file's time with quorate.configs(): "
-                + clauses((times, ids) -> "ConfigUpdate.of(Configs." + (times.perBroker() ? "broker(id)" : "cluster()")
-                        + ").set(\"log.retention.ms\", \"" + times.file() + "\")"
-                        + (times.perBroker() ? "" : ".keepBrokerOverrides()") + " for " + ids)
-                + (brokers.size() > 1 ? ". Of several times for the cluster, set only the longest" : "")
+        long clusterUpdates = brokers.keySet().stream()
+                .filter(times -> times.kind() == Kind.CLUSTER_BELOW_FILE)
+                .count();
+        return "No action needed if that is intended. Otherwise apply the longer time with quorate.configs(): "
+                + clauses((times, ids) -> times.update() + " for " + ids)
+                + (clusterUpdates > 1 ? ". Of several times for the cluster, set only the longest" : "")
                 + ". Do not delete the value with another tool, which may reset the retention to seven days ("
                 + RetentionReset.BUG + ").";
     }

@@ -12,6 +12,7 @@ import io.quorate.backup.plan.RestorePlan;
 import io.quorate.fixture.OldRecords;
 import io.quorate.health.HealthFinding;
 import io.quorate.health.HealthStatus;
+import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -264,6 +265,63 @@ class RetentionResetIT {
         }
     }
 
+    /** The file has 30 days and the cluster 35, so a record of 31 days or more shows which of them applies. */
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({"3.8.0, COMBINED", "2.6.3, ZOOKEEPER"})
+    void removingABrokersOwnRetentionFallsBackToTheClusters(String release, Layout layout) throws Exception {
+        try (TestCluster cluster = withPast(release).layout(layout).nodes(1).start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            OldRecords old = OldRecords.on(cluster);
+            setRetention(cluster, Configs.cluster(), 35);
+            for (int ownDays : List.of(12, 35)) {
+                setRetention(cluster, Configs.broker(1), ownDays);
+                alter(cluster, Configs.broker(1), new ConfigEntry(RETENTION, ""), AlterConfigOp.OpType.DELETE);
+                awaitRetention(cluster, Configs.cluster(), 35);
+                assertRetentionBetween(cluster, 1, 33, 25 + ownDays);
+            }
+
+            setRetention(cluster, Configs.broker(1), 12);
+            assertRetentionBetween(cluster, 1, 10, 14);
+            String remedy = "ConfigUpdate.of(Configs.broker(id)).remove(\"log.retention.ms\") for broker 1";
+            assertThat(quorate.health().describe()).contains("288 h instead of the cluster's 840 h", remedy);
+            try (HealthMonitor monitor =
+                    HealthMonitor.builder(cluster.clientConfig()).start()) {
+                Await.until(() -> assertThat(monitor.latest()
+                                .map(seen -> seen.health().describe())
+                                .orElse(""))
+                        .contains(remedy));
+            }
+
+            Configs configs = quorate.configs();
+            configs.apply(configs.plan(ConfigUpdate.of(Configs.broker(1)).remove(RETENTION)))
+                    .requireSuccess();
+            awaitRetention(cluster, Configs.cluster(), 35);
+            assertThat(quorate.health().findingIds()).doesNotContain("retention-overridden", "retention-at-risk");
+            assertRetentionBetween(cluster, 1, 34, 36);
+            old.assertKept();
+        }
+    }
+
+    private static void setRetention(TestCluster cluster, ConfigResource resource, int days) throws Exception {
+        alter(cluster, resource, new ConfigEntry(RETENTION, millis(days)), AlterConfigOp.OpType.SET);
+        awaitRetention(cluster, resource, days);
+    }
+
+    /** Waits until broker 1 takes its retention from this resource. */
+    private static void awaitRetention(TestCluster cluster, ConfigResource from, int days) throws Exception {
+        ConfigEntry.ConfigSource source = from.isDefault()
+                ? ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
+                : ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG;
+        Await.until(() -> assertThat(entry(cluster, 1, RETENTION))
+                .returns(millis(days), ConfigEntry::value)
+                .returns(source, ConfigEntry::source));
+    }
+
+    private static String millis(int days) {
+        return String.valueOf(Duration.ofDays(days).toMillis());
+    }
+
     private static String apply(Configs configs, ConfigPlan plan, Risk... accepted) {
         var result = configs.apply(plan, accepted);
         result.requireSuccess();
@@ -278,18 +336,26 @@ class RetentionResetIT {
 
     private static void alter(TestCluster cluster, ConfigResource resource, String value, AlterConfigOp.OpType type)
             throws Exception {
+        alter(cluster, resource, new ConfigEntry(TRIGGER, value), type);
+    }
+
+    private static void alter(
+            TestCluster cluster, ConfigResource resource, ConfigEntry entry, AlterConfigOp.OpType type)
+            throws Exception {
         cluster.admin()
-                .incrementalAlterConfigs(
-                        Map.of(resource, List.of(new AlterConfigOp(new ConfigEntry(TRIGGER, value), type))))
+                .incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(entry, type))))
                 .all()
                 .get();
     }
 
     private static Optional<String> value(TestCluster cluster, int nodeId, String key) throws Exception {
+        return Optional.ofNullable(entry(cluster, nodeId, key).value());
+    }
+
+    private static ConfigEntry entry(TestCluster cluster, int nodeId, String key) throws Exception {
         ConfigResource broker = Configs.broker(nodeId);
         var configs = cluster.admin().describeConfigs(List.of(broker)).all().get();
-        return Optional.ofNullable(
-                Objects.requireNonNull(configs.get(broker)).get(key).value());
+        return Objects.requireNonNull(configs.get(broker)).get(key);
     }
 
     /** Two deletions in a row show that a whole retention check has run. */

@@ -70,6 +70,45 @@ class BrokerSettingsFindingsTest {
         assertThat(Seen.check(state).findingIds()).doesNotContain("cluster-defaults-ignored");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "3600000, log.retention.ms=7200000, log.retention.hours=1, the cluster's 2 h, remove",
+        "3600000, log.retention.ms=7200000, log.retention.hours=2, the cluster's 2 h, remove",
+        "3600000, log.retention.ms=7200000, log.roll.hours=1, the cluster's 2 h, remove",
+        "3600000, log.retention.ms=-1, log.retention.hours=3, the cluster's unlimited, remove",
+        "3600000, log.retention.ms=7200000, log.retention.hours=3, the file's 3 h, set",
+        "3600000, log.retention.ms=1000, log.retention.hours=3, the file's 3 h, set"
+    })
+    void aBrokersOwnRetentionIsReportedOnceWithTheLongestTimeThatItOverrides(
+            String own, String defaults, String file, String longest, String call) {
+        ClusterHealth health = withOwnRetention(own, defaults, file);
+
+        assertThat(health.status()).isEqualTo(HealthStatus.HEALTHY);
+        assertThat(health.describe())
+                .containsOnlyOnce("ConfigUpdate")
+                .contains("instead of " + longest + " on broker 1", "Configs.broker(id))." + call);
+    }
+
+    /** The last broker ignores the cluster's defaults. */
+    @ParameterizedTest
+    @CsvSource({
+        "7200000, log.retention.ms=7200000",
+        "7200001, log.retention.ms=7200000",
+        "-1, log.retention.ms=7200000",
+        "7200000, message.max.bytes=9",
+        "7200000, log.retention.ms=-1 log.roll.ms=1000"
+    })
+    void noRemovalIsAdvisedUnlessItLengthensTheRetention(String own, String defaults) {
+        assertThat(withOwnRetention(own, defaults, "log.retention.hours=1").findingIds())
+                .doesNotContain("retention-overridden");
+    }
+
+    private static ClusterHealth withOwnRetention(String own, String defaults, String file) {
+        return Seen.check(withBroker(Source.DYNAMIC_BROKER, MS + "=" + own)
+                .clusterDefaults(Observed.present(configs(Source.DYNAMIC_CLUSTER_DEFAULT, defaults)))
+                .staticLogDefaults(Map.of(1, configs(Source.STATIC_BROKER, file))));
+    }
+
     @Test
     void anAcceptedRetentionAtRiskChangesNoStatus() {
         ClusterState state = withBroker(

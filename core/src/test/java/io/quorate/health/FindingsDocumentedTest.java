@@ -77,8 +77,10 @@ class FindingsDocumentedTest {
                     Observed.present(List.of(Claim.on(Set.of(2), "upgrader", "rolling restart", Instant.EPOCH)
                             .withId("k3")))),
             new RetentionAtRisk(Map.of(Map.of("log.retention.ms", 2_592_000_000L), List.of(1, 2, 3)), true, false),
-            new RetentionOverridden(
-                    Map.of(new RetentionOverridden.Times(259_200_000L, 2_592_000_000L, false), List.of(1, 2))),
+            new RetentionOverridden(Map.of(
+                    new RetentionOverridden.Times(
+                            259_200_000L, 2_592_000_000L, RetentionOverridden.Kind.CLUSTER_BELOW_FILE),
+                    List.of(1, 2))),
             new DefaultsIgnored(Map.of(2, List.of("log.retention.ms", "num.replica.fetchers"))),
             new SettingFinding.UpgradeUnfinished(1, 2),
             new TieredStorageFinding.UploadsBehind(List.of(new TieredPartition(
