@@ -9,10 +9,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * Finds the cluster's dynamic defaults that a running broker does not use, whatever the cause; {@link ThreadCounts} is a known one. A
+ * Finds the dynamic configs that a running broker does not use, whatever the cause; {@link ThreadCounts} is a known one. A
  * change that is still spreading looks the same, so read again before acting on the result.
  */
 public final class IgnoredDefaults {
@@ -32,7 +34,7 @@ public final class IgnoredDefaults {
     }
 
     /**
-     * The sorted keys that one broker lacks.
+     * The sorted keys of the cluster's defaults that one broker lacks.
      *
      * @param inUse as in {@link ClusterState#brokerConfigs()}. Synonyms will not do, because they also list rejected values.
      */
@@ -46,14 +48,35 @@ public final class IgnoredDefaults {
                 .toList();
     }
 
+    /**
+     * The sorted keys of the cluster's defaults and of its own dynamic values that one broker lacks.
+     *
+     * @param configured read with synonyms, which are the only place where a broker reports an own value that it has rejected
+     */
+    public static List<String> includingOwn(ConfigSet defaults, ConfigSet inUse, BrokerSettings configured) {
+        SortedSet<String> keys = new TreeSet<>(of(defaults, inUse));
+        for (String key : configured.values().keySet()) {
+            ConfigValue value = inUse.values().get(key);
+            configured
+                    .at(ConfigValue.Source.DYNAMIC_BROKER, key)
+                    .filter(own -> !own.isHidden() && !BrokerKeys.hasVariable(own.value()))
+                    .filter(own -> value == null || differs(value, own.value()))
+                    .ifPresent(own -> keys.add(key));
+        }
+        return List.copyOf(keys);
+    }
+
     private static boolean lacks(ConfigSet inUse, String key, String expected) {
         ConfigValue value = inUse.values().get(key);
         if (value == null) {
             // A time in milliseconds has no value until it is set. Other keys may be unknown to the broker's release.
             return !inUse.values().isEmpty() && InheritedConfigs.synonyms(key).size() > 1;
         }
-        return value.source() != ConfigValue.Source.DYNAMIC_BROKER
-                && !value.isHidden()
+        return value.source() != ConfigValue.Source.DYNAMIC_BROKER && differs(value, expected);
+    }
+
+    private static boolean differs(ConfigValue value, String expected) {
+        return !value.isHidden()
                 && !BrokerSettings.same(value.value(), expected)
                 && !isRounded(value.value(), expected);
     }

@@ -4,6 +4,7 @@ package io.quorate.internal;
 import io.quorate.cluster.ConfigValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,29 +14,36 @@ import java.util.Optional;
 public final class ThreadCounts {
     public static final String BUG = "KAFKA-20890";
 
-    public static final List<String> KEYS = List.of(
-            "background.threads",
-            "log.cleaner.threads",
-            "num.io.threads",
-            "num.network.threads",
-            "num.recovery.threads.per.data.dir",
-            "num.replica.fetchers");
+    private static final String FOLLOWERS = "remote.log.manager.follower.thread.pool.size";
 
-    /** Whether a starting broker rejects a {@link Jump}. */
-    public enum Risk {
-        ABSENT,
-        /** Only if the broker has no metadata snapshot that contains the count, as when it is new. */
-        POSSIBLE,
-        CERTAIN
-    }
+    /** The first release line that checks each count, as 100 * major + minor. {@code ThreadCountsIT} compares the keys with Kafka's. */
+    private static final Map<String, Integer> CHECKED_SINCE = Map.ofEntries(
+            Map.entry("background.threads", 0),
+            Map.entry("log.cleaner.threads", 0),
+            Map.entry("num.io.threads", 0),
+            Map.entry("num.network.threads", 0),
+            Map.entry("num.recovery.threads.per.data.dir", 0),
+            Map.entry("num.replica.fetchers", 0),
+            Map.entry("remote.log.manager.copier.thread.pool.size", 400),
+            Map.entry("remote.log.manager.expiration.thread.pool.size", 400),
+            Map.entry("remote.log.reader.threads", 400),
+            Map.entry(FOLLOWERS, 402));
+
+    public static final List<String> KEYS =
+            CHECKED_SINCE.keySet().stream().sorted().toList();
 
     /**
      * A dynamic count that is too far from the one with which the broker starts.
      *
      * @param file the count in the broker's file, or Kafka's default
-     * @param perBroker whether it is the broker's own value; then the cluster's defaults may be applied before it, and survive
+     * @param perBroker whether it is the broker's own value, and not the cluster's default
      */
     public record Jump(String key, int file, int dynamic, boolean perBroker) {
+        /** Whether a release checks this count. An earlier one ignores its dynamic value, and applies the other configs. */
+        public boolean isCheckedBy(int major, int minor) {
+            return 100 * major + minor >= CHECKED_SINCE.getOrDefault(key, 0);
+        }
+
         /** The cause, the effect and the remedy. */
         public String describe() {
             return "the dynamic " + key + "=" + dynamic + " is "
@@ -43,18 +51,15 @@ public final class ThreadCounts {
                     + " the static value of " + file
                     + ", so a starting broker can reject it together with its other dynamic"
                     + " configs, such as retention and min.insync.replicas (" + BUG + "): put " + key + "=" + dynamic
-                    + " into the file of each broker before it starts";
+                    + " into the file of " + (perBroker ? "that" : "each") + " broker before it starts";
         }
     }
 
     private ThreadCounts() {}
 
-    /** The risk on the release that starts. */
-    public static Risk risk(boolean kraft, int major, int minor) {
-        if (!kraft) {
-            return Risk.ABSENT;
-        }
-        return major < 4 || (major == 4 && minor == 0) ? Risk.CERTAIN : Risk.POSSIBLE;
+    /** Whether a KRaft broker meets the bug at every start. From 4.1 it does only if it has no metadata snapshot with the count. */
+    public static boolean affectsEveryStart(int major, int minor) {
+        return major < 4 || (major == 4 && minor == 0);
     }
 
     /**
@@ -66,6 +71,10 @@ public final class ThreadCounts {
         List<Jump> jumps = new ArrayList<>();
         for (String key : KEYS) {
             int file = count(broker.at(ConfigValue.Source.STATIC_BROKER, key)
+                    // The deprecated name still sizes that pool.
+                    .or(() -> key.equals(FOLLOWERS)
+                            ? broker.at(ConfigValue.Source.STATIC_BROKER, "remote.log.manager.thread.pool.size")
+                            : Optional.empty())
                     .or(() -> broker.at(ConfigValue.Source.DEFAULT, key)));
             int dynamic = broker.isDynamic(key) ? count(broker.strongest(key)) : 0;
             if (file > 0 && dynamic > 0 && (dynamic > 2 * file || dynamic < file / 2)) {

@@ -8,6 +8,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
 import io.quorate.fixture.OldRecords;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -22,22 +23,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Follows old records through restarts of the releases that can lose their retention. */
 @Tag("full")
 class DynamicDefaultsIT {
     private static final Duration LIMIT = Duration.ofMinutes(4);
     private static final String RETENTION = "log.retention.ms";
-    private static final String FETCHERS = "num.replica.fetchers";
     private static final String THIRTY_DAYS = "2592000000";
     private static final RestartPolicy ONE_NODE =
             new RestartPolicy(SafetyLevel.NONE, 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of());
 
     @Test
     void oldRecordsSurviveTheWholeLifeOfAPin() throws Exception {
-        try (TestCluster cluster = start("3.8.0");
+        try (TestCluster cluster = builder("3.8.0").start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             Upgrades upgrades = upgrades(cluster, quorate);
             apply(quorate, ConfigUpdate.of(Configs.cluster()).set("message.max.bytes", "2000000"));
@@ -76,45 +79,48 @@ class DynamicDefaultsIT {
         }
     }
 
-    @Test
-    void aRejectedThreadCountStopsTheRunUntilItIsInTheFile() throws Exception {
-        try (TestCluster cluster = start("3.9.2");
+    @ParameterizedTest
+    @CsvSource({
+        "3.9.2, '', num.replica.fetchers, 1",
+        "3.9.2, 1, num.io.threads, 2",
+        "4.0.1, '', remote.log.reader.threads, 10"
+    })
+    void aRejectedThreadCountStopsTheRunUntilItIsInTheFile(String release, String broker, String key, int inFile)
+            throws Exception {
+        ConfigUpdate update = ConfigUpdate.of(new ConfigResource(ConfigResource.Type.BROKER, broker));
+        try (TestCluster cluster =
+                        builder(release).property(key, String.valueOf(inFile)).start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             Upgrades upgrades = upgrades(cluster, quorate);
-            apply(
-                    quorate,
-                    ConfigUpdate.of(Configs.cluster())
-                            .set(RETENTION, THIRTY_DAYS)
-                            .set(FETCHERS, "2"));
-            apply(quorate, ConfigUpdate.of(Configs.cluster()).set(FETCHERS, "4"));
+            apply(quorate, update.set(RETENTION, THIRTY_DAYS).set(key, String.valueOf(2 * inFile)));
+            apply(quorate, update.set(key, String.valueOf(4 * inFile)));
             assertThat(upgrades.start(upgrades.plan(restart().build()))
                             .await(LIMIT)
                             .describe())
                     .contains("BLOCKED", "broker 1 does not use", RETENTION);
 
             upgrades.start(upgrades.plan(restart()
-                            .change(ConfigChange.setting(FETCHERS, "4"))
+                            .change(ConfigChange.setting(key, String.valueOf(4 * inFile)))
                             .build()))
                     .await(LIMIT)
                     .requireSuccess();
             OldRecords.on(cluster).assertKept();
 
-            apply(quorate, ConfigUpdate.of(Configs.cluster()).set(FETCHERS, "8"));
+            apply(quorate, update.set(key, String.valueOf(8 * inFile)));
             assertThat(upgrades.plan(restart().build()).isExecutable()).isTrue();
-            apply(quorate, ConfigUpdate.of(Configs.cluster()).set(FETCHERS, "9"));
+            apply(quorate, update.set(key, String.valueOf(8 * inFile + 1)));
             assertThat(upgrades.plan(restart().build()).describe())
-                    .contains("data-loss FAILED", OldRecords.TOPIC, "KAFKA-20890");
+                    .contains("data-loss FAILED", OldRecords.TOPIC, "KAFKA-20890", key);
         }
     }
 
-    private static TestCluster start(String release) {
+    private static TestClusterBuilder builder(String release) {
         var builder = TestCluster.builder().version(release).nodes(1).startTimeout(LIMIT);
         OldRecords.BROKER_PROPERTIES.forEach(builder::property);
         // A starting broker must have applied its dynamic configs before its first retention check.
         return builder.property("log.retention.hours", "72")
                 .property("log.initial.task.delay.ms", "10000")
-                .property("broker.session.timeout.ms", "9000")
-                .start();
+                .property("broker.session.timeout.ms", "9000");
     }
 
     private static UpgradeRequest.Builder restart() {

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.RetentionReset;
@@ -38,9 +39,11 @@ record RollbackRetention(RunContext context, Roll back) {
         Map<Integer, InheritedChange.Defaults> defaults = new TreeMap<>();
         Set<String> causes = new TreeSet<>();
         for (int node : context.plan().brokerIds()) {
-            // A broker that is down is taken to be like the others.
+            // A broker that is down is taken to be like the others, except for their own thread counts.
             Optional.ofNullable(brokers.get(node))
-                    .or(() -> brokers.values().stream().findFirst())
+                    .or(() -> brokers.values().stream()
+                            .findFirst()
+                            .map(other -> StartHazards.without(other, Source.DYNAMIC_BROKER, ThreadCounts.KEYS)))
                     .flatMap(broker -> atStart(node, broker, causes))
                     .ifPresent(found -> defaults.put(node, found));
         }
@@ -82,8 +85,11 @@ record RollbackRetention(RunContext context, Roll back) {
         Optional<ThreadCounts.Jump> jump =
                 release.flatMap(known -> StartHazards.certainRejection(restored, known.line()));
         if (jump.isPresent()) {
-            causes.add("After the rollback, brokers reject the cluster's dynamic defaults (" + ThreadCounts.BUG
-                    + "). Set the dynamic " + jump.get().key() + " to between half and twice its static value of "
+            boolean isOwn = jump.get().perBroker();
+            causes.add("After the rollback, " + (isOwn ? "broker " + node + " rejects its" : "brokers reject their")
+                    + " dynamic configs (" + ThreadCounts.BUG
+                    + "). Set " + (isOwn ? "that broker's" : "the cluster's") + " dynamic "
+                    + jump.get().key() + " to between half and twice its static value of "
                     + jump.get().file() + " with quorate.configs().");
             return Optional.of(InheritedChange.Defaults.of(restored, StartHazards.withoutClusterDefaults(restored)));
         }

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.IgnoredDefaults;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -16,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Stops a roll at the first broker that has lost dynamic defaults of the cluster in its restart. */
+/** Stops a roll at the first broker that has lost dynamic configs in its restart: the cluster's defaults, or its own. */
 record ClusterDefaultsCheck(RunContext context, Roll roll) {
     /** How long a change of the defaults may take to reach a broker. */
     private static final Duration PROPAGATION = Duration.ofSeconds(10);
@@ -48,16 +49,16 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
                 .until("the cluster's defaults", () -> read(node), seen -> before.containsAll(seen.orElse(List.of())))
                 .last();
         ignored.gaps().forEach(gap -> context.tracker()
-                .warn("Could not check whether broker " + node + " uses the cluster's dynamic defaults: "
-                        + gap.describe() + "."));
+                .warn("Could not check whether broker " + node + " uses its dynamic configs: " + gap.describe() + "."));
         List<String> keys = ignored.orElse(List.of());
         if (keys.isEmpty()) {
             return;
         }
-        String text =
-                "After its restart, " + IgnoredDefaults.describe(node, keys) + ": " + IgnoredDefaults.REMEDY + ".";
+        String text = "After its restart, broker " + node + " does not use the dynamic "
+                + Text.plural(keys.size(), "value", "values") + " of " + Text.list(keys) + ": " + IgnoredDefaults.REMEDY
+                + ".";
         if (!before.containsAll(keys)) {
-            context.tracker().failed(node, "lacks the cluster's dynamic defaults");
+            context.tracker().failed(node, "lacks dynamic configs");
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(

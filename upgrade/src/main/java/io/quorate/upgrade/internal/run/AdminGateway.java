@@ -49,6 +49,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.common.KafkaException;
@@ -180,20 +181,21 @@ public final class AdminGateway implements ClusterGateway {
     @Override
     public Observed<List<String>> ignoredDefaults(int brokerId) {
         try {
-            ConfigSet defaults = valuesInUse(Configs.cluster());
-            return Observed.present(
-                    defaults.values().isEmpty()
-                            ? List.of()
-                            : IgnoredDefaults.of(defaults, valuesInUse(ConfigCalls.broker(brokerId))));
+            Config defaults =
+                    calls.configs().describeWithSynonyms(Configs.cluster()).get();
+            Config broker = calls.configs()
+                    .describeWithSynonyms(ConfigCalls.broker(brokerId))
+                    .get();
+            return Observed.present(IgnoredDefaults.includingOwn(
+                    valuesInUse(defaults), valuesInUse(broker), new BrokerSettings(ConfigCalls.bySource(broker))));
         } catch (KafkaException e) {
             return Observed.unavailable(AdminErrors.gap("configs of broker " + brokerId, e));
         }
     }
 
-    private ConfigSet valuesInUse(ConfigResource resource) {
+    private static ConfigSet valuesInUse(Config config) {
         Map<String, ConfigValue> values = new HashMap<>();
-        for (ConfigEntry entry :
-                calls.configs().describeWithSynonyms(resource).get().entries()) {
+        for (ConfigEntry entry : config.entries()) {
             ConfigCalls.value(entry, ConfigCalls.configuredValue(entry), entry.source())
                     .ifPresent(value -> values.put(entry.name(), value));
         }

@@ -70,7 +70,7 @@ public interface ClusterGateway {
         return Observed.present(Map.of());
     }
 
-    /** The keys of the cluster's dynamic defaults that a running broker does not use. */
+    /** The keys of the dynamic configs, its own or the cluster's defaults, that a running broker does not use. */
     Observed<List<String>> ignoredDefaults(int brokerId);
 
     /** The time of each topic's oldest record. Omits empty topics; one that cannot be read counts as oldest. */

@@ -53,7 +53,7 @@ public final class RunJournal {
         PAUSES,
         /** The changes of pins that the run's plans include. */
         PINS,
-        /** The cluster's dynamic defaults that a broker lacked before its restart. */
+        /** The dynamic configs, its own or the cluster's defaults, that a broker lacked before its restart. */
         IGNORED_DEFAULTS
     }
 
