@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import java.util.ArrayList;
+import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
@@ -88,8 +90,11 @@ final class EffectChecks {
     }
 
     List<String> warnings() {
-        return Stream.concat(settings.pins().stream().map(EffectChecks::describe), sentences(warnings).stream())
-                .toList();
+        List<String> all = new ArrayList<>();
+        settings.pins().forEach(pin -> all.add(describe(pin)));
+        all.addAll(settings.pinRules().withoutEffect());
+        all.addAll(sentences(warnings));
+        return all;
     }
 
     private static String describe(PinChange pin) {
@@ -137,7 +142,7 @@ final class EffectChecks {
     }
 
     private void overridden(int node, RestartedSettings.Broker broker, String key) {
-        if (settings.pins().stream().anyMatch(pin -> pin.key().equals(key) && pin.reaches(node, broker.after()))) {
+        if (PinRules.isTime(key)) {
             return;
         }
         BiConsumer<String, ConfigValue> report = (name, value) -> {
@@ -148,7 +153,7 @@ final class EffectChecks {
                     node,
                     "has " + (isDynamic(value) ? "the dynamic value " : "") + name + "=" + value.value()
                             + ", which overrides the " + (name.equals(key) ? "static value" : key)
-                            + " that this plan changes. " + remedy(node, broker.after(), name, value));
+                            + " that this plan changes. " + remedy(name, value));
         };
         if (settings.change(node).unset().contains(key)) {
             broker.after().strongest(key).filter(EffectChecks::isDynamic).ifPresent(value -> report.accept(key, value));
@@ -162,16 +167,9 @@ final class EffectChecks {
                 || value.source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT;
     }
 
-    private static String remedy(int node, BrokerSettings after, String key, ConfigValue value) {
+    private static String remedy(String key, ConfigValue value) {
         if (!isDynamic(value)) {
             return "Set or remove " + key + " in the request";
-        }
-        if (PinChange.KEYS.contains(key)) {
-            // On a release that needs a pin, configs() replaces a removal with one.
-            return "Change it with "
-                    + PinChange.inFile(after, key)
-                            .map(time -> PinChange.call(PinChange.scopeOf(node, after, key), key, time))
-                            .orElse("quorate.configs()");
         }
         return key.equals("min.insync.replicas") && value.source() == ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT
                 ? "Leave the key out of the request, and set the cluster default with quorate.configs(), which needs no"

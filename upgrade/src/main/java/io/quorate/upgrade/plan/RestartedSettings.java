@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.RetentionReset;
@@ -42,7 +43,7 @@ final class RestartedSettings {
     private final List<InheritedChange> retentionOfRollback;
     private final Map<String, Integer> minIsr = new HashMap<>();
     private final Map<Integer, Map<String, Long>> lostTimes = new TreeMap<>();
-    private final List<PinChange> pins = new ArrayList<>();
+    private final List<PinChange> pins;
     private final Set<String> startBugs = new TreeSet<>();
 
     RestartedSettings(UpgradeSurvey survey, UpgradeRequest request) {
@@ -67,8 +68,9 @@ final class RestartedSettings {
             brokers.put(node, new Broker(before, Changes.applied(change, before)));
             Changes.keys(change).stream().filter(key -> isJudgeable(node, key)).forEach(keys::add);
         }
-        PinChange.KEYS.forEach(
-                key -> pins.addAll(findPins(key, survey.brokerSettings().keySet())));
+        Map<Integer, BrokerSettings> withSynonyms = new TreeMap<>();
+        survey.brokerSettings().forEach((node, values) -> withSynonyms.put(node, new BrokerSettings(values)));
+        this.pins = pinRules().find(withSynonyms);
         brokers.replaceAll((node, broker) ->
                 broker.isRead() ? new Broker(broker.before(), withPins(node, broker.after(), pin -> true)) : broker);
         // A broker that is down is taken to be like the others.
@@ -102,32 +104,10 @@ final class RestartedSettings {
                         .ifPresent(text -> minIsr.merge(change.topic().name(), Integer.valueOf(text), Math::max)));
     }
 
-    /** The cluster's pin changes if all brokers that use it end with the same time. Otherwise each changed broker gets its own. */
-    private List<PinChange> findPins(String key, Set<Integer> withSynonyms) {
-        Map<Integer, PinChange> own = new TreeMap<>();
-        Map<Integer, Broker> sharing = new TreeMap<>();
-        brokers.forEach((node, broker) -> {
-            if (withSynonyms.contains(node)) {
-                PinChange.between(node.toString(), key, broker.before(), broker.after())
-                        .ifPresent(pin -> own.put(node, pin));
-            }
-            if (PinChange.scopeOf(node, broker.before(), key).equals(PinChange.CLUSTER)) {
-                sharing.put(node, broker);
-            }
-        });
-        List<PinChange> found = new ArrayList<>();
-        sharing.keySet().stream()
-                .filter(own::containsKey)
-                .findFirst()
-                .map(own::get)
-                .filter(pin -> sharing.values().stream().allMatch(broker -> PinChange.inFile(broker.after(), key)
-                        .equals(Optional.of(pin.to()))))
-                .ifPresent(pin -> {
-                    found.add(new PinChange(PinChange.CLUSTER, key, pin.from(), pin.to()));
-                    own.keySet().removeAll(sharing.keySet());
-                });
-        found.addAll(own.values());
-        return found;
+    PinRules pinRules() {
+        Map<Integer, BrokerSettings> after = new TreeMap<>();
+        brokers.forEach((node, broker) -> after.put(node, broker.after()));
+        return new PinRules(after, this::change);
     }
 
     private BrokerSettings withPins(int node, BrokerSettings broker, Predicate<PinChange> filter) {

@@ -306,10 +306,12 @@ public final class UpgradePlan implements Plan {
      *
      * <p>Suppose that the request changes the retention time or the segment roll time in a broker's properties file. A dynamic
      * {@code log.retention.ms} or {@code log.roll.ms} config would override the new value. If the dynamic config only repeats the file's
-     * old value, it is called a <i>pin</i>, and the run changes it together with the file. Any other dynamic value is left alone.
+     * old value, it is called a <i>pin</i>, and the run changes it to the time that the request states. Any other dynamic value is left
+     * alone, and so is a pin if the request only removes a line.
      *
-     * <p>A cluster-wide pin is changed only if all brokers that use it end up with the same value in their files. Otherwise, the run sets a
-     * per-broker dynamic config on each broker whose value changes.
+     * <p>A cluster-wide pin is raised once all brokers that use it have the new time in their files. It is shortened only if the request
+     * states the time for each of them. A run never gives a broker a dynamic value that it did not have, and skips a shortening in a
+     * stored plan that breaks these rules.
      *
      * <p>The map is empty for a plan that was saved by an earlier Quorate release.
      *

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -158,11 +160,46 @@ class DynamicDefaultsTest {
     }
 
     @Test
-    void aRestartOfOneNodeGivesItItsOwnPin() {
-        simulation.start(plan(hours(300).onlyNodes(Set.of(2)))).throwIfFailed();
-        assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720), "2/log.retention.ms", millis(300)));
-        simulation.start(plan(hours(500))).throwIfFailed();
-        assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(500), "2/log.retention.ms", millis(500)));
+    void aCanaryGetsNoValueOfItsOwnAndThePinFollowsWithTheRest() {
+        assertThat(simulation.start(plan(hours(1000).onlyNodes(Set.of(2)))).describe())
+                .contains("FINISHED", "On broker 2, the change of the file has no effect");
+        assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
+
+        simulation.start(plan(hours(1000).onlyNodes(Set.of(1, 3)))).throwIfFailed();
+        assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(1000)));
+    }
+
+    /** Release a4920b2 planned each of these changes. */
+    @ParameterizedTest
+    @CsvSource({"cluster, 168, false", "cluster, 168, true", "2, 300, false", "2, 300, true", "2, 1000, false"})
+    void aStoredChangeThatBreaksTheRulesIsNotMade(String scope, int time, boolean isOnlyInJournal) throws IOException {
+        UpgradePlan fresh = plan(scope.equals("cluster") ? UpgradeRequest.restart().change(ConfigChange.unsetting(HOURS)) : hours(time).onlyNodes(Set.of(2)));
+        ByteArrayOutputStream saved = new ByteArrayOutputStream();
+        UpgradePlanJson.write(fresh, saved);
+        String pins = "{\"pinChanges\": {\"" + scope + "/log.retention.ms\": \"" + millis(720) + " -> " + millis(time) + "\"},";
+        UpgradePlan stored = UpgradePlanJson.read(new ByteArrayInputStream((pins + saved.toString(StandardCharsets.UTF_8).substring(1)).getBytes(StandardCharsets.UTF_8)));
+        assertThat(stored.pinChanges()).hasSize(1);
+        assertThatThrownBy(() -> fresh.requireSameAs(stored.toJson())).hasMessageContaining("pin " + scope);
+        if (isOnlyInJournal) {
+            stopAfterOneNode(stored);
+        }
+
+        assertThat(simulation.start(isOnlyInJournal ? fresh : stored).describe()).contains("FINISHED", "has no effect", "quorate.configs()");
+        assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
+        simulation.rollBack(stored).throwIfFailed();
+        assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
+    }
+
+    @Test
+    void aRunThatIsAbortedBeforeItsFirstStopNamesTheRaisedPin() {
+        CompletableFuture<UpgradeExecution> run = new CompletableFuture<>();
+        cluster.beforeConfigWrite = () -> run.join().abort();
+
+        run.complete(simulation.coordinator().build().start(plan(hours(7200))));
+
+        assertThat(run.join().await(Duration.ofMinutes(1)).describe())
+                .contains("ABORTED", "to " + millis(7200) + " is in effect", "\"" + millis(720) + "\")");
+        assertThat(cluster.rounds).isEmpty();
     }
 
     @Test

@@ -38,7 +38,7 @@ record ForwardRolls(RunContext context, Verifier verifier) {
                 "Plan again with the same request and start that plan: it continues this run.");
         pins.afterRolls();
         reversible().forEach(roll -> new ReadBack(context, roll).require());
-        pins.requireRaisesInEffect();
+        pins.checkEffect();
     }
 
     /** Days may pass before the finalization, and {@code start} can repair a node only until it has begun. */

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import java.util.function.Supplier;
+import java.util.ArrayList;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.internal.BrokerRelease;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InheritedConfigs;
@@ -63,41 +67,61 @@ record PinUpdates(RunContext context) {
 
     void afterRolls() {
         for (PinChange pin : pending()) {
-            // A corrected plan may have given the files another time.
-            if (times(pin, PinChange::inFile).equals(Set.of(pin.to()))) {
+            // A corrected plan may have given the files another time, and an earlier release planned by other rules.
+            if (new PinRules(read(), context.plan()::change).allows(pin)) {
                 write(pin);
                 done(pin);
             }
         }
     }
 
-    /** Finds a pin that the plan does not know: an earlier release began the run, or the plan corrects one that has raised the pin. */
-    void requireRaisesInEffect() {
+    /** Warns of each time that the request has set or removed without effect. */
+    void checkEffect() {
         UpgradeRequest request = context.plan().request();
-        boolean changesTimes = Changes.keys(Changes.qualified(request)).stream()
-                .anyMatch(key -> PinChange.KEYS.contains(
-                        InheritedConfigs.synonyms(Changes.unqualified(key)).get(0)));
-        if (!changesTimes || request.overrides().containsKey(PreflightCheck.CONFIGS)) {
+        if (Changes.keys(Changes.qualified(request)).stream().map(Changes::unqualified).noneMatch(PinRules::isTime)) {
             return;
         }
-        Set<String> reasons = new TreeSet<>();
         // ReadBack has just waited for these brokers, and has warned of those that it may not read.
-        context.gateway().brokerSettings().orElse(Map.of()).forEach((node, broker) -> {
-            BrokerSettings before = Changes.applied(new PreviousSettings(context, node).known(), broker);
-            PinChange.KEYS.forEach(key -> PinChange.between(PinChange.scopeOf(node, broker, key), key, before, broker)
-                    .filter(PinChange::isRaise)
-                    .ifPresent(pin -> reasons.add(unplanned(pin))));
-            for (PinChange pin : PinChange.parse(recorded())) {
-                PinChange.inFile(broker, pin.key())
-                        .map(time -> new PinChange(pin.scope(), pin.key(), pin.to(), time))
-                        .filter(next -> next.isRaise()
-                                && next.reaches(node, broker)
-                                && PinChange.dynamic(broker, pin.key()).equals(Optional.of(pin.to())))
-                        .ifPresent(next -> reasons.add(unplanned(next)));
-            }
-        });
+        PinRules rules = new PinRules(context.gateway().brokerSettings().orElse(Map.of()), context.plan()::change);
+        rules.withoutEffect().forEach(text -> context.tracker().warn(text + "."));
+        if (!request.overrides().containsKey(PreflightCheck.CONFIGS)) {
+            requireRaisesInEffect(rules);
+        }
+    }
+
+    /** Finds a pin that the plan does not know: an earlier release began the run, or the plan corrects one that has raised the pin. */
+    private void requireRaisesInEffect(PinRules rules) {
+        Map<Integer, BrokerSettings> before = new TreeMap<>(rules.brokers());
+        before.replaceAll((node, broker) -> Changes.applied(new PreviousSettings(context, node).known(), broker));
+        List<PinChange> missed = new ArrayList<>(rules.find(before));
+        for (PinChange pin : PinChange.parse(recorded())) {
+            rules.brokers().forEach((node, broker) -> rules.stated(node, pin.key())
+                    .filter(time -> pin.reaches(node, broker) && PinChange.dynamic(broker, pin.key()).equals(Optional.of(pin.to())))
+                    .map(time -> new PinChange(pin.scope(), pin.key(), pin.to(), time))
+                    .filter(rules::allows)
+                    .ifPresent(missed::add));
+        }
+        List<String> reasons = missed.stream().filter(PinChange::isRaise).distinct().map(PinUpdates::unplanned).toList();
         if (!reasons.isEmpty()) {
-            throw new RunStoppedException(Outcome.BLOCKED, List.copyOf(reasons));
+            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+        }
+    }
+
+    /** Says which dynamic times a run that ends early leaves in effect. Without the brokers' answers, it names each that may have changed. */
+    void warnOfEarlyEnd(Supplier<Observed<Map<Integer, BrokerSettings>>> read) {
+        List<PinChange> pins = PinChange.parse(recorded());
+        Map<Integer, BrokerSettings> brokers = pins.isEmpty() ? Map.of() : RequiredReads.attempt(read).orElse(Map.of());
+        for (PinChange pin : pins) {
+            Set<Long> found = times(brokers, pin, PinChange::dynamic);
+            if (found.contains(pin.to())
+                    || (found.isEmpty() && context.journal().intentOfAnyRun(Action.PINS, journalKey(pin)).isPresent())) {
+                context.tracker()
+                        .warn("The change of " + pin.describe() + (found.isEmpty() ? " may be" : " is")
+                                + " in effect, although the run did not finish. It overrides the files. "
+                                + pin.reversed().remedy() + ".");
+            } else if (found.isEmpty() || found.contains(pin.from())) {
+                context.tracker().warn("The change of " + pin.describe() + " is not in effect.");
+            }
         }
     }
 
@@ -115,8 +139,7 @@ record PinUpdates(RunContext context) {
             if (pin.isRaise()) {
                 context.tracker()
                         .warn("The rollback does not change " + pin.reversed().describe()
-                                + ", because that could delete records. It overrides the files, also after later restarts. To shorten it, call "
-                                + pin.reversed().call() + ".");
+                                + ", because that could delete records. It overrides the files, also after later restarts. " + pin.reversed().remedy() + ".");
             } else {
                 write(pin.reversed());
             }
@@ -170,8 +193,12 @@ record PinUpdates(RunContext context) {
 
     /** The distinct times of the online brokers to which the pin applies. */
     private Set<Long> times(PinChange pin, BiFunction<BrokerSettings, String, Optional<Long>> time) {
+        return times(read(), pin, time);
+    }
+
+    private static Set<Long> times(Map<Integer, BrokerSettings> brokers, PinChange pin, BiFunction<BrokerSettings, String, Optional<Long>> time) {
         Set<Long> times = new TreeSet<>();
-        read().forEach((node, broker) -> time.apply(broker, pin.key())
+        brokers.forEach((node, broker) -> time.apply(broker, pin.key())
                 .filter(any -> pin.reaches(node, broker))
                 .ifPresent(times::add));
         return times;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
@@ -43,6 +44,8 @@ public final class ReadBack {
     /** The nodes to which each warning applies. */
     private final Map<String, Set<Integer>> doubts = new TreeMap<>();
 
+    private final Map<String, Set<Integer>> overridden = new TreeMap<>();
+
     ReadBack(RunContext context, Roll roll) {
         this(
                 context,
@@ -84,6 +87,7 @@ public final class ReadBack {
             reasons.add("Something changed these nodes during the run. Repeat the call: it restarts them again.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
+        overridden.forEach((text, nodes) -> context.tracker().warn("On " + Text.named("node", nodes) + ", " + text + "."));
         doubts.forEach((doubt, nodes) ->
                 context.tracker().warn("Not verified on " + Text.named("node", nodes) + ": " + doubt + "."));
     }
@@ -171,12 +175,14 @@ public final class ReadBack {
     }
 
     private void noteOverrides(int nodeId) {
-        Set<String> keys = wanted(nodeId).set().keySet();
+        Set<String> keys = new TreeSet<>(wanted(nodeId).set().keySet());
+        // PinUpdates reports these.
+        keys.removeIf(PinRules::isTime);
         if (roll.purpose() != Roll.Purpose.BACK && !keys.isEmpty()) {
             context.gateway()
                     .overriddenSettings(nodeId, keys)
                     .forEach((key, other) ->
-                            doubt(nodeId, "the effect of " + key + ", because " + other + " takes precedence"));
+                            overridden.computeIfAbsent(key + " has no effect, because " + other + " takes precedence", any -> new TreeSet<>()).add(nodeId));
         }
     }
 

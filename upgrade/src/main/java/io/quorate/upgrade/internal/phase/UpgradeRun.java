@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import java.util.Collections;
+import java.util.Optional;
+import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.internal.text.Text;
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.Map;
+import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Reasons;
@@ -118,6 +126,9 @@ public final class UpgradeRun {
                 reasons.addAll(down);
             }
         }
+        if (outcome == Outcome.BLOCKED || outcome == Outcome.ABORTED || outcome == Outcome.DETACHED) {
+            warnOfChangesInEffect(outcome);
+        }
         reasons.replaceAll(reason -> Reasons.from(context.tracker().redact(reason), reason));
         end(outcome, reasons);
         return new UpgradeResult(
@@ -128,6 +139,24 @@ public final class UpgradeRun {
                 reasons,
                 context.tracker().warnings(),
                 context.tracker().timings());
+    }
+
+    private void warnOfChangesInEffect(Outcome outcome) {
+        if (context.journal().mode().equals(Optional.of(Mode.FINALIZE))) {
+            return;
+        }
+        List<Integer> updated = context.plan().nodeIds().stream()
+                .filter(node -> context.journal().isUpdated(node) && !context.plan().change(node).isEmpty())
+                .toList();
+        if (!updated.isEmpty()) {
+            Set<String> keys = new TreeSet<>();
+            updated.forEach(node -> keys.addAll(Changes.keys(context.plan().change(node))));
+            boolean isCertain = Collections.disjoint(updated, context.journal().interrupted());
+            context.tracker()
+                    .warn("The run " + (isCertain ? "leaves" : "may have left") + " its change of " + Text.and(keys) + " on " + Text.named("node", updated) + ".");
+        }
+        // close() waits for a detached run, so that one does not ask the brokers.
+        new PinUpdates(context).warnOfEarlyEnd(() -> outcome == Outcome.DETACHED ? Observed.present(Map.of()) : context.gateway().brokerSettings());
     }
 
     private List<String> warnOfStoppedNodes() {

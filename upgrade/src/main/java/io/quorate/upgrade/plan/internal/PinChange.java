@@ -48,15 +48,6 @@ public record PinChange(String scope, String key, long from, long to) {
         return stored;
     }
 
-    /** Present if the broker has a pin before an edit of its file, and the edit changes that time. */
-    public static Optional<PinChange> between(String scope, String key, BrokerSettings before, BrokerSettings after) {
-        return dynamic(before, key)
-                .filter(from -> inFile(before, key).equals(Optional.of(from)))
-                .flatMap(from -> inFile(after, key)
-                        .filter(to -> !to.equals(from))
-                        .map(to -> new PinChange(scope, key, from, to)));
-    }
-
     /** The scope from which a broker takes its dynamic value. */
     public static String scopeOf(int nodeId, BrokerSettings broker, String key) {
         return broker.at(Source.DYNAMIC_BROKER, key).isPresent() ? String.valueOf(nodeId) : CLUSTER;
@@ -68,8 +59,12 @@ public record PinChange(String scope, String key, long from, long to) {
 
     /** The time that the broker would use without a dynamic value; empty if it is not a number. */
     public static Optional<Long> inFile(BrokerSettings broker, String key) {
+        return millis(withoutDynamic(broker, key), key);
+    }
+
+    static BrokerSettings withoutDynamic(BrokerSettings broker, String key) {
         Map<String, Optional<ConfigValue>> removal = Map.of(key, Optional.empty());
-        return millis(broker.with(Source.DYNAMIC_BROKER, removal).with(Source.DYNAMIC_CLUSTER_DEFAULT, removal), key);
+        return broker.with(Source.DYNAMIC_BROKER, removal).with(Source.DYNAMIC_CLUSTER_DEFAULT, removal);
     }
 
     private static Optional<Long> millis(BrokerSettings broker, String key) {
@@ -89,8 +84,9 @@ public record PinChange(String scope, String key, long from, long to) {
         return new PinChange(scope, key, /* from= */ to, /* to= */ from);
     }
 
+    /** Whether a broker takes its time from this scope. A change for one broker does not reach it unless it has a value of its own. */
     public boolean reaches(int nodeId, BrokerSettings broker) {
-        return scope.equals(String.valueOf(nodeId)) || scope.equals(scopeOf(nodeId, broker, key));
+        return scope.equals(scopeOf(nodeId, broker, key));
     }
 
     public BrokerSettings applyTo(int nodeId, BrokerSettings broker) {
@@ -103,6 +99,14 @@ public record PinChange(String scope, String key, long from, long to) {
     public String describe() {
         return "the dynamic " + key + " of " + (scope.equals(CLUSTER) ? "the cluster" : "broker " + scope) + " from "
                 + from + " to " + to;
+    }
+
+    /** Offers this change to an operator. It sets the value, because {@code configs()} may have to replace a removal with a pin. */
+    public String remedy() {
+        return (isRaise() ? "To raise it to " : "To shorten it to ") + RetentionReset.describe(to)
+                + (scope.equals(CLUSTER) ? " for the whole cluster" : "")
+                + (!isRaise() && key.equals(RetentionReset.RETENTION) ? ", which deletes older records" : "")
+                + ", call " + call();
     }
 
     /** The call with which an operator makes this change. */
