@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.RetentionReset;
@@ -10,12 +9,12 @@ import io.quorate.internal.config.InheritedChange;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.upgrade.plan.internal.StartHazards;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

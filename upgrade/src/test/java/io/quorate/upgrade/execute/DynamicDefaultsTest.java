@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +17,7 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -173,18 +173,24 @@ class DynamicDefaultsTest {
     @ParameterizedTest
     @CsvSource({"cluster, 168, false", "cluster, 168, true", "2, 300, false", "2, 300, true", "2, 1000, false"})
     void aStoredChangeThatBreaksTheRulesIsNotMade(String scope, int time, boolean isOnlyInJournal) throws IOException {
-        UpgradePlan fresh = plan(scope.equals("cluster") ? UpgradeRequest.restart().change(ConfigChange.unsetting(HOURS)) : hours(time).onlyNodes(Set.of(2)));
+        UpgradePlan fresh = plan(
+                scope.equals("cluster")
+                        ? UpgradeRequest.restart().change(ConfigChange.unsetting(HOURS))
+                        : hours(time).onlyNodes(Set.of(2)));
         ByteArrayOutputStream saved = new ByteArrayOutputStream();
         UpgradePlanJson.write(fresh, saved);
-        String pins = "{\"pinChanges\": {\"" + scope + "/log.retention.ms\": \"" + millis(720) + " -> " + millis(time) + "\"},";
-        UpgradePlan stored = UpgradePlanJson.read(new ByteArrayInputStream((pins + saved.toString(StandardCharsets.UTF_8).substring(1)).getBytes(StandardCharsets.UTF_8)));
+        String pins = "{\"pinChanges\": {\"" + scope + "/log.retention.ms\": \"" + millis(720) + " -> " + millis(time)
+                + "\"},";
+        UpgradePlan stored = UpgradePlanJson.read(new ByteArrayInputStream(
+                (pins + saved.toString(StandardCharsets.UTF_8).substring(1)).getBytes(StandardCharsets.UTF_8)));
         assertThat(stored.pinChanges()).hasSize(1);
         assertThatThrownBy(() -> fresh.requireSameAs(stored.toJson())).hasMessageContaining("pin " + scope);
         if (isOnlyInJournal) {
             stopAfterOneNode(stored);
         }
 
-        assertThat(simulation.start(isOnlyInJournal ? fresh : stored).describe()).contains("FINISHED", "has no effect", "quorate.configs()");
+        assertThat(simulation.start(isOnlyInJournal ? fresh : stored).describe())
+                .contains("FINISHED", "has no effect", "quorate.configs()");
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
         simulation.rollBack(stored).throwIfFailed();
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));

@@ -1,21 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.execute.RetentionState.BROKERS;
+import static io.quorate.upgrade.execute.RetentionState.HOURS;
+import static io.quorate.upgrade.execute.RetentionState.MS;
+
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import static io.quorate.upgrade.execute.RetentionState.BROKERS;
-import static io.quorate.upgrade.execute.RetentionState.HOURS;
-import static io.quorate.upgrade.execute.RetentionState.MS;
 
 /** One thing that an operator does to the retention. */
 record RetentionOperation(Edit edit, List<Integer> brokers, Means means, Ending ending) {
-    enum Edit { RAISE, LOWER, REMOVE, RESPELL }
+    enum Edit {
+        RAISE,
+        LOWER,
+        REMOVE,
+        RESPELL
+    }
 
-    enum Means { REQUEST, TOPOLOGY, ADMIN }
+    enum Means {
+        REQUEST,
+        TOPOLOGY,
+        ADMIN
+    }
 
     enum Ending {
         FINISH,
@@ -58,7 +68,8 @@ record RetentionOperation(Edit edit, List<Integer> brokers, Means means, Ending 
         String line = before.file(brokers.get(0)).containsKey(MS) ? MS : HOURS;
         String key = edit != Edit.RESPELL ? line : line.equals(MS) ? HOURS : MS;
         return time(before)
-                .map(time -> ConfigChange.of(Map.of(key, RetentionState.text(key, time)), key.equals(line) ? Set.of() : Set.of(line)))
+                .map(time -> ConfigChange.of(
+                        Map.of(key, RetentionState.text(key, time)), key.equals(line) ? Set.of() : Set.of(line)))
                 .orElseGet(() -> ConfigChange.unsetting(line));
     }
 }

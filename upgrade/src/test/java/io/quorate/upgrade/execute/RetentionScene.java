@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.execute.RetentionState.BROKERS;
+import static io.quorate.upgrade.execute.RetentionState.HOUR;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.upgrade.execute.RetentionOperation.Ending;
+import io.quorate.upgrade.execute.RetentionOperation.Means;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeEvent;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.NodeStage;
 import io.quorate.upgrade.state.RunPhase;
 import java.time.Duration;
@@ -19,11 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.quorate.upgrade.execute.RetentionState.BROKERS;
-import static io.quorate.upgrade.execute.RetentionState.HOUR;
-import io.quorate.upgrade.execute.RetentionOperation.Ending;
-import io.quorate.upgrade.execute.RetentionOperation.Means;
 
 /** Performs a {@link RetentionOperation} on a simulated or a real cluster, and checks the rules for dynamic times. */
 abstract class RetentionScene {
@@ -65,12 +66,15 @@ abstract class RetentionScene {
             request.change(ConfigChange.setting("replica.selector.class", SimulatedLifecycle.FATAL));
         }
         UpgradePlan plan = plan(request);
-        assertThat(plan.preflight().blocking()).as("refusals, although no record is at risk").isEmpty();
+        assertThat(plan.preflight().blocking())
+                .as("refusals, although no record is at risk")
+                .isEmpty();
 
         UpgradeResult result = start(plan, operation.ending());
         checkDynamicTimes(operation, before);
         if (operation.ending() == Ending.ABORT || operation.ending() == Ending.REVERT) {
-            assertThat(result.outcome()).isEqualTo(operation.ending() == Ending.ABORT ? Outcome.ABORTED : Outcome.BLOCKED);
+            assertThat(result.outcome())
+                    .isEqualTo(operation.ending() == Ending.ABORT ? Outcome.ABORTED : Outcome.BLOCKED);
             checkWhatIsLeft(before, result);
             return;
         }
@@ -81,10 +85,13 @@ abstract class RetentionScene {
             checkWhatIsLeft(before, result);
         }
         if (operation.ending() == Ending.ROLL_BACK) {
-            UpgradeResult back = coordinator().build().rollBack(plan).await(LIMIT).throwIfFailed();
+            UpgradeResult back =
+                    coordinator().build().rollBack(plan).await(LIMIT).throwIfFailed();
             checkDynamicTimes(operation, before);
             RetentionState after = state();
-            before.dynamic().forEach((scope, time) -> assertThat(after.dynamic().get(scope)).as("rule 1: a rollback restores the longer time").isGreaterThanOrEqualTo(time));
+            before.dynamic().forEach((scope, time) -> assertThat(after.dynamic().get(scope))
+                    .as("rule 1: a rollback restores the longer time")
+                    .isGreaterThanOrEqualTo(time));
             if (!plan.pinChanges().isEmpty()) {
                 checkChangedTimesAreNamed(before, back);
             }
@@ -99,7 +106,8 @@ abstract class RetentionScene {
                 .listener(event -> {
                     boolean isTime = isSingle
                             ? event instanceof UpgradeEvent.PhaseEntered entered && entered.phase() == RunPhase.ROLLING
-                            : event instanceof UpgradeEvent.NodeChanged changed && changed.state().stage() == NodeStage.STOPPING;
+                            : event instanceof UpgradeEvent.NodeChanged changed
+                                    && changed.state().stage() == NodeStage.STOPPING;
                     if (isTime && ending == Ending.ABORT) {
                         run.join().abort();
                     }
@@ -117,16 +125,24 @@ abstract class RetentionScene {
 
     private void checkDynamicTimes(RetentionOperation operation, RetentionState before) throws Exception {
         RetentionState after = state();
-        assertThat(after.dynamic().keySet()).as("rule 3: no override is added or removed").isEqualTo(before.dynamic().keySet());
+        assertThat(after.dynamic().keySet())
+                .as("rule 3: no override is added or removed")
+                .isEqualTo(before.dynamic().keySet());
         for (int broker : BROKERS) {
             if (before.dynamic(broker).isPresent() && after.effective(broker) < before.effective(broker)) {
-                assertThat(operation.time(before)).as("rule 1: a shorter time was stated").contains(after.effective(broker));
-                assertThat(operation.brokers()).as("rule 3: other brokers keep their time").contains(broker);
+                assertThat(operation.time(before))
+                        .as("rule 1: a shorter time was stated")
+                        .contains(after.effective(broker));
+                assertThat(operation.brokers())
+                        .as("rule 3: other brokers keep their time")
+                        .contains(broker);
             }
         }
     }
 
-    private void checkEffect(RetentionOperation operation, RetentionState before, Edits edits, String plan, String result) throws Exception {
+    private void checkEffect(
+            RetentionOperation operation, RetentionState before, Edits edits, String plan, String result)
+            throws Exception {
         RetentionState after = state();
         Optional<Long> stated = operation.time(before);
         for (int broker : operation.brokers()) {
@@ -134,18 +150,28 @@ abstract class RetentionScene {
             String hiding = RetentionState.MS + "=" + after.effective(broker) * HOUR;
             if (isHidden && edits.changes().containsKey(broker)) {
                 for (String text : List.of(plan, result)) {
-                    assertThat(text).as("rule 2: broker %d", broker).containsPattern("On brokers? (\\d and )?" + broker + "\\b.*has no effect.*" + hiding + ".*(configs\\(\\)|in the request)");
+                    assertThat(text)
+                            .as("rule 2: broker %d", broker)
+                            .containsPattern("On brokers? (\\d and )?" + broker + "\\b.*has no effect.*" + hiding
+                                    + ".*(configs\\(\\)|in the request)");
                 }
             } else if (isHidden && stated.isPresent()) {
-                assertThat(edits.warnings()).as("rule 2: broker %d, not restarted", broker).contains(hiding);
+                assertThat(edits.warnings())
+                        .as("rule 2: broker %d, not restarted", broker)
+                        .contains(hiding);
             }
         }
-        if (BROKERS.stream().allMatch(broker -> stated.equals(Optional.of(after.inFile(broker))) && after.effective(broker) == after.inFile(broker))) {
+        if (BROKERS.stream()
+                .allMatch(broker -> stated.equals(Optional.of(after.inFile(broker)))
+                        && after.effective(broker) == after.inFile(broker))) {
             assertThat(result).as("rule 2: no false warning").doesNotContain("no effect");
         }
-        boolean onlyPins = before.file(1).equals(before.file(2)) && BROKERS.stream().allMatch(broker -> before.effective(broker) == before.inFile(broker));
+        boolean onlyPins = before.file(1).equals(before.file(2))
+                && BROKERS.stream().allMatch(broker -> before.effective(broker) == before.inFile(broker));
         if (onlyPins && operation.brokers().equals(BROKERS) && stated.isPresent()) {
-            assertThat(BROKERS.stream().map(after::effective)).as("rule 2: a pin follows").containsOnly(stated.get());
+            assertThat(BROKERS.stream().map(after::effective))
+                    .as("rule 2: a pin follows")
+                    .containsOnly(stated.get());
         }
     }
 
@@ -154,8 +180,10 @@ abstract class RetentionScene {
         RetentionState after = state();
         for (int broker : BROKERS) {
             if (!after.file(broker).equals(before.file(broker))) {
-                assertThat(result.describe()).as("rule 4: the file of broker %d", broker)
-                        .containsPattern("its change of log.retention.* on nodes? (\\d and )?" + broker + "|Node " + broker + " runs with its previous settings");
+                assertThat(result.describe())
+                        .as("rule 4: the file of broker %d", broker)
+                        .containsPattern("its change of log.retention.* on nodes? (\\d and )?" + broker + "|Node "
+                                + broker + " runs with its previous settings");
             }
         }
     }
@@ -165,8 +193,10 @@ abstract class RetentionScene {
         before.dynamic().forEach((scope, time) -> {
             long now = Objects.requireNonNull(after.dynamic().get(scope));
             if (now != time) {
-                assertThat(result.warnings()).as("rule 4: the time of %s, and the way back", scope)
-                        .anyMatch(text -> text.contains(" " + now * HOUR + " ") && text.contains("\"" + time * HOUR + "\")"));
+                assertThat(result.warnings())
+                        .as("rule 4: the time of %s, and the way back", scope)
+                        .anyMatch(text ->
+                                text.contains(" " + now * HOUR + " ") && text.contains("\"" + time * HOUR + "\")"));
             }
         });
     }

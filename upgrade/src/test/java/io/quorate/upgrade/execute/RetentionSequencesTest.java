@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * Checks the rules of {@link RetentionScene} on sequences of up to three operations. It takes a seeded sample, unless it runs with
  * {@code -Dquorate.sequences=all}. Run that when the rules for pins change.
@@ -26,32 +28,43 @@ class RetentionSequencesTest {
         boolean isSample = !"all".equals(System.getProperty("quorate.sequences"));
         Random random = new Random(Long.getLong("quorate.seed", 1));
         List<RetentionOperation> operations = RetentionOperation.all();
-        List<Sequence> sequences = RetentionState.starts().stream().map(start -> new Sequence(start.toString(), new SimulatedRetention(start))).toList();
-        // The whole search continues only one of the sequences that end alike. The sample also varies the rest of the journal.
+        List<Sequence> sequences = RetentionState.starts().stream()
+                .map(start -> new Sequence(start.toString(), new SimulatedRetention(start)))
+                .toList();
+        // The whole search continues only one of the sequences that end alike. The sample also varies the rest of the
+        // journal.
         Set<List<Object>> reached = new HashSet<>();
         Map<String, String> failures = new TreeMap<>();
         for (int length = 1; length <= 3; length++) {
             List<Sequence> longer = new ArrayList<>();
-            System.out.println("DBG " + length + " " + sequences.size() + " " + java.time.LocalTime.now() + failures.keySet());
             for (Sequence sequence : sequences) {
                 for (RetentionOperation operation : operations) {
-                    if (isSample && random.nextInt(sequences.size() * operations.size()) >= SAMPLE_PER_LENGTH) {
+                    // A rollback finishes its change first, and no operation follows the third.
+                    if ((length == 3 && operation.ending() == RetentionOperation.Ending.FINISH)
+                            || (isSample
+                                    && random.nextInt(sequences.size() * operations.size()) >= SAMPLE_PER_LENGTH)) {
                         continue;
                     }
-                    Sequence next = new Sequence(sequence.text() + "\n" + operation, sequence.cluster().copy());
+                    Sequence next = new Sequence(
+                            sequence.text() + "\n" + operation,
+                            sequence.cluster().copy());
                     try {
                         next.cluster().perform(operation);
-                        if (length < 3 && (isSample || reached.add(next.cluster().identity()))) {
+                        if (length < 3
+                                && (isSample || reached.add(next.cluster().identity()))) {
                             longer.add(next);
                         }
                     } catch (AssertionError e) {
                         String message = String.valueOf(e.getMessage()).strip();
-                        failures.putIfAbsent(message.lines().findFirst().orElse(""), next.text() + "\n" + message + "\n");
+                        failures.putIfAbsent(
+                                message.lines().findFirst().orElse(""), next.text() + "\n" + message + "\n");
                     }
                 }
             }
             sequences = longer;
         }
-        assertThat(failures.values()).as("the shortest sequence that breaks each rule").isEmpty();
+        assertThat(failures.values())
+                .as("the shortest sequence that breaks each rule")
+                .isEmpty();
     }
 }

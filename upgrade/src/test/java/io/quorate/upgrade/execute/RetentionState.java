@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+
 /**
  * The retention configs of brokers 1 and 2, and Kafka's order of precedence among them. All times are in hours.
  *
@@ -56,7 +57,8 @@ record RetentionState(Map<Integer, Map<String, Long>> files, Map<String, Long> d
     }
 
     Optional<Long> dynamic(int broker) {
-        return Optional.ofNullable(dynamic.get(String.valueOf(broker))).or(() -> Optional.ofNullable(dynamic.get(CLUSTER)));
+        return Optional.ofNullable(dynamic.get(String.valueOf(broker)))
+                .or(() -> Optional.ofNullable(dynamic.get(CLUSTER)));
     }
 
     long effective(int broker) {

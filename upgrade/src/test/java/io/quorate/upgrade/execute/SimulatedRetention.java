@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.execute.RetentionState.BROKERS;
+import static io.quorate.upgrade.execute.RetentionState.HOURS;
+import static io.quorate.upgrade.execute.RetentionState.MS;
+
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -11,7 +15,6 @@ import io.quorate.topology.Durability;
 import io.quorate.topology.QuorumKind;
 import io.quorate.topology.TopologyChange;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.NodeRole;
@@ -20,21 +23,22 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import static io.quorate.upgrade.execute.RetentionState.BROKERS;
-import static io.quorate.upgrade.execute.RetentionState.HOURS;
-import static io.quorate.upgrade.execute.RetentionState.MS;
 
 /** Two simulated brokers without records, which run from the files of a topology. */
 final class SimulatedRetention extends RetentionScene {
     private static final ClusterTopology TOPOLOGY = ClusterTopology.builder("q1Sh-9_ISia_zwGINzRvyQ")
-            .release("3.9.2").quorum(QuorumKind.STATIC).durability(Durability.of(2, 1)).combined(1).brokers(2).build();
+            .release("3.9.2")
+            .quorum(QuorumKind.STATIC)
+            .durability(Durability.of(2, 1))
+            .combined(1)
+            .brokers(2)
+            .build();
 
     private final SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Weather.CALM);
     private final Simulation simulation = Simulation.of(cluster);
@@ -80,7 +84,8 @@ final class SimulatedRetention extends RetentionScene {
             files.put(broker, file);
         }
         Map<String, Long> dynamic = new TreeMap<>();
-        cluster.dynamic.forEach((name, text) -> dynamic.put(name.replace("/" + MS, ""), RetentionState.hours(MS, text)));
+        cluster.dynamic.forEach(
+                (name, text) -> dynamic.put(name.replace("/" + MS, ""), RetentionState.hours(MS, text)));
         return new RetentionState(files, dynamic);
     }
 
@@ -91,7 +96,8 @@ final class SimulatedRetention extends RetentionScene {
 
     @Override
     UpgradePlan plan(UpgradeRequest.Builder request) {
-        EnumSet.complementOf(EnumSet.of(PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS)).forEach(check -> request.override(check, "simulated"));
+        EnumSet.complementOf(EnumSet.of(PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS))
+                .forEach(check -> request.override(check, "simulated"));
         return UpgradePlanner.targeting(request.build()).plan(simulation.survey());
     }
 
@@ -122,14 +128,21 @@ final class SimulatedRetention extends RetentionScene {
         settings().forEach((broker, settings) -> {
             Map<String, ConfigValue> values = new TreeMap<>();
             Stream.of(TOPOLOGY.nodeProperties(broker), cluster.node(broker).loaded)
-                    .forEach(lines -> lines.forEach((key, text) -> values.put(key, new ConfigValue(text, ConfigValue.Source.STATIC_BROKER))));
+                    .forEach(lines -> lines.forEach(
+                            (key, text) -> values.put(key, new ConfigValue(text, ConfigValue.Source.STATIC_BROKER))));
             files.put(broker, new ConfigSet(values));
-            Stream.of(MS, HOURS).forEach(key -> settings.getOrDefault(key, List.of()).stream().findFirst().ifPresent(value -> values.put(key, value)));
+            Stream.of(MS, HOURS).forEach(key -> settings.getOrDefault(key, List.of()).stream()
+                    .findFirst()
+                    .ifPresent(value -> values.put(key, value)));
             effective.put(broker, new ConfigSet(values));
         });
         ClusterState seen = cluster.observe();
         return ClusterTopology.of(ClusterState.builder(TOPOLOGY.clusterId(), cluster.now())
-                .brokers(seen.brokers()).quorum(seen.quorum()).features(seen.features())
-                .brokerConfigs(Observed.present(effective)).staticLogDefaults(files).build());
+                .brokers(seen.brokers())
+                .quorum(seen.quorum())
+                .features(seen.features())
+                .brokerConfigs(Observed.present(effective))
+                .staticLogDefaults(files)
+                .build());
     }
 }

@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
-import java.util.function.Supplier;
-import java.util.ArrayList;
 import io.quorate.cluster.Observed;
-import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.internal.BrokerRelease;
 import io.quorate.internal.BrokerSettings;
-import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -22,7 +18,9 @@ import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -78,7 +77,9 @@ record PinUpdates(RunContext context) {
     /** Warns of each time that the request has set or removed without effect. */
     void checkEffect() {
         UpgradeRequest request = context.plan().request();
-        if (Changes.keys(Changes.qualified(request)).stream().map(Changes::unqualified).noneMatch(PinRules::isTime)) {
+        if (Changes.keys(Changes.qualified(request)).stream()
+                .map(Changes::unqualified)
+                .noneMatch(PinRules::isTime)) {
             return;
         }
         // ReadBack has just waited for these brokers, and has warned of those that it may not read.
@@ -96,12 +97,17 @@ record PinUpdates(RunContext context) {
         List<PinChange> missed = new ArrayList<>(rules.find(before));
         for (PinChange pin : PinChange.parse(recorded())) {
             rules.brokers().forEach((node, broker) -> rules.stated(node, pin.key())
-                    .filter(time -> pin.reaches(node, broker) && PinChange.dynamic(broker, pin.key()).equals(Optional.of(pin.to())))
+                    .filter(time -> pin.reaches(node, broker)
+                            && PinChange.dynamic(broker, pin.key()).equals(Optional.of(pin.to())))
                     .map(time -> new PinChange(pin.scope(), pin.key(), pin.to(), time))
                     .filter(rules::allows)
                     .ifPresent(missed::add));
         }
-        List<String> reasons = missed.stream().filter(PinChange::isRaise).distinct().map(PinUpdates::unplanned).toList();
+        List<String> reasons = missed.stream()
+                .filter(PinChange::isRaise)
+                .distinct()
+                .map(PinUpdates::unplanned)
+                .toList();
         if (!reasons.isEmpty()) {
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
@@ -110,11 +116,15 @@ record PinUpdates(RunContext context) {
     /** Says which dynamic times a run that ends early leaves in effect. Without the brokers' answers, it names each that may have changed. */
     void warnOfEarlyEnd(Supplier<Observed<Map<Integer, BrokerSettings>>> read) {
         List<PinChange> pins = PinChange.parse(recorded());
-        Map<Integer, BrokerSettings> brokers = pins.isEmpty() ? Map.of() : RequiredReads.attempt(read).orElse(Map.of());
+        Map<Integer, BrokerSettings> brokers =
+                pins.isEmpty() ? Map.of() : RequiredReads.attempt(read).orElse(Map.of());
         for (PinChange pin : pins) {
             Set<Long> found = times(brokers, pin, PinChange::dynamic);
             if (found.contains(pin.to())
-                    || (found.isEmpty() && context.journal().intentOfAnyRun(Action.PINS, journalKey(pin)).isPresent())) {
+                    || (found.isEmpty()
+                            && context.journal()
+                                    .intentOfAnyRun(Action.PINS, journalKey(pin))
+                                    .isPresent())) {
                 context.tracker()
                         .warn("The change of " + pin.describe() + (found.isEmpty() ? " may be" : " is")
                                 + " in effect, although the run did not finish. It overrides the files. "
@@ -139,7 +149,8 @@ record PinUpdates(RunContext context) {
             if (pin.isRaise()) {
                 context.tracker()
                         .warn("The rollback does not change " + pin.reversed().describe()
-                                + ", because that could delete records. It overrides the files, also after later restarts. " + pin.reversed().remedy() + ".");
+                                + ", because that could delete records. It overrides the files, also after later restarts. "
+                                + pin.reversed().remedy() + ".");
             } else {
                 write(pin.reversed());
             }
@@ -196,7 +207,10 @@ record PinUpdates(RunContext context) {
         return times(read(), pin, time);
     }
 
-    private static Set<Long> times(Map<Integer, BrokerSettings> brokers, PinChange pin, BiFunction<BrokerSettings, String, Optional<Long>> time) {
+    private static Set<Long> times(
+            Map<Integer, BrokerSettings> brokers,
+            PinChange pin,
+            BiFunction<BrokerSettings, String, Optional<Long>> time) {
         Set<Long> times = new TreeSet<>();
         brokers.forEach((node, broker) -> time.apply(broker, pin.key())
                 .filter(any -> pin.reaches(node, broker))

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
-import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
@@ -11,6 +10,7 @@ import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -87,7 +87,8 @@ public final class ReadBack {
             reasons.add("Something changed these nodes during the run. Repeat the call: it restarts them again.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
-        overridden.forEach((text, nodes) -> context.tracker().warn("On " + Text.named("node", nodes) + ", " + text + "."));
+        overridden.forEach(
+                (text, nodes) -> context.tracker().warn("On " + Text.named("node", nodes) + ", " + text + "."));
         doubts.forEach((doubt, nodes) ->
                 context.tracker().warn("Not verified on " + Text.named("node", nodes) + ": " + doubt + "."));
     }
@@ -179,10 +180,10 @@ public final class ReadBack {
         // PinUpdates reports these.
         keys.removeIf(PinRules::isTime);
         if (roll.purpose() != Roll.Purpose.BACK && !keys.isEmpty()) {
-            context.gateway()
-                    .overriddenSettings(nodeId, keys)
-                    .forEach((key, other) ->
-                            overridden.computeIfAbsent(key + " has no effect, because " + other + " takes precedence", any -> new TreeSet<>()).add(nodeId));
+            context.gateway().overriddenSettings(nodeId, keys).forEach((key, other) -> overridden
+                    .computeIfAbsent(
+                            key + " has no effect, because " + other + " takes precedence", any -> new TreeSet<>())
+                    .add(nodeId));
         }
     }
 

@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
-import java.util.Collections;
-import java.util.Optional;
-import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.internal.text.Text;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.Map;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.Canary;
@@ -24,12 +18,18 @@ import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
@@ -146,17 +146,22 @@ public final class UpgradeRun {
             return;
         }
         List<Integer> updated = context.plan().nodeIds().stream()
-                .filter(node -> context.journal().isUpdated(node) && !context.plan().change(node).isEmpty())
+                .filter(node -> context.journal().isUpdated(node)
+                        && !context.plan().change(node).isEmpty())
                 .toList();
         if (!updated.isEmpty()) {
             Set<String> keys = new TreeSet<>();
             updated.forEach(node -> keys.addAll(Changes.keys(context.plan().change(node))));
             boolean isCertain = Collections.disjoint(updated, context.journal().interrupted());
             context.tracker()
-                    .warn("The run " + (isCertain ? "leaves" : "may have left") + " its change of " + Text.and(keys) + " on " + Text.named("node", updated) + ".");
+                    .warn("The run " + (isCertain ? "leaves" : "may have left") + " its change of " + Text.and(keys)
+                            + " on " + Text.named("node", updated) + ".");
         }
         // close() waits for a detached run, so that one does not ask the brokers.
-        new PinUpdates(context).warnOfEarlyEnd(() -> outcome == Outcome.DETACHED ? Observed.present(Map.of()) : context.gateway().brokerSettings());
+        new PinUpdates(context)
+                .warnOfEarlyEnd(() -> outcome == Outcome.DETACHED
+                        ? Observed.present(Map.of())
+                        : context.gateway().brokerSettings());
     }
 
     private List<String> warnOfStoppedNodes() {

@@ -3,9 +3,9 @@ package io.quorate.upgrade.plan.internal;
 
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
-import io.quorate.internal.text.Text;
 
 /**
  * Decides what a request does to dynamic retention and roll times. Plans and runs both ask, because a stored plan or journal may hold
@@ -49,7 +48,10 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
                             .map(to -> new PinChange(PinChange.scopeOf(node, broker, key), key, from, to)))
                     .ifPresent(found::add));
         }
-        return found.stream().distinct().filter(pin -> pin.from() != pin.to() && allows(pin)).toList();
+        return found.stream()
+                .distinct()
+                .filter(pin -> pin.from() != pin.to() && allows(pin))
+                .toList();
     }
 
     /** Whether a change meets the second and the third rule. */
@@ -57,7 +59,8 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
         Optional<Long> time = Optional.of(pin.to());
         return brokers.entrySet().stream()
                 .filter(broker -> pin.reaches(broker.getKey(), broker.getValue()))
-                .allMatch(broker -> PinChange.inFile(broker.getValue(), pin.key()).equals(time)
+                .allMatch(broker -> PinChange.inFile(broker.getValue(), pin.key())
+                                .equals(time)
                         && (pin.isRaise() || stated(broker.getKey(), pin.key()).equals(time)));
     }
 
@@ -71,7 +74,8 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
         Map<String, Set<Integer>> remarks = new LinkedHashMap<>();
         brokers.forEach((node, broker) -> PinChange.KEYS.stream()
                 .flatMap(key -> withoutEffect(node, broker, key).stream())
-                .forEach(text -> remarks.computeIfAbsent(text, any -> new TreeSet<>()).add(node)));
+                .forEach(text ->
+                        remarks.computeIfAbsent(text, any -> new TreeSet<>()).add(node)));
         return remarks.entrySet().stream()
                 .map(remark -> "On " + Text.named("broker", remark.getValue()) + ", " + remark.getKey())
                 .toList();
