@@ -69,11 +69,14 @@ final class EffectChecks {
                 .forEach(key -> overridden(node, broker, key)));
         settings.brokers().forEach((node, broker) -> {
             if (survey.era() == Era.KRAFT && request.restarts(node)) {
-                ThreadCounts.rejected(broker.after())
+                ThreadCounts.rejected(broker.after()).stream()
+                        .filter(jump -> request.target()
+                                .map(release -> jump.isCheckedBy(release.major(), release.minor()))
+                                .orElse(true))
                         .forEach(jump -> add(
                                 warnings,
                                 node,
-                                "may start without the cluster's defaults, which stops the run: " + jump.describe()
+                                "may start without its dynamic configs, which stops the run: " + jump.describe()
                                         + ", for example with change(...) in this request"));
             }
         });

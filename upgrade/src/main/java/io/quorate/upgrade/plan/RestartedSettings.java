@@ -133,7 +133,7 @@ final class RestartedSettings {
         if (line.flatMap(release -> StartHazards.certainRejection(broker.after(), release))
                 .isPresent()) {
             startBugs.add(ThreadCounts.BUG);
-            return StartHazards.withoutClusterDefaults(broker.after());
+            return StartHazards.afterRejection(broker.after());
         }
         boolean isLostAlready =
                 resetsNow && RetentionReset.lost(broker.before()).containsKey(RetentionReset.RETENTION);

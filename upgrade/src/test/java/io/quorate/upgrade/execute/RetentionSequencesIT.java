@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -82,6 +83,7 @@ class RetentionSequencesIT {
             OldRecords records = OldRecords.on(cluster);
             for (List<RetentionOperation> sequence : SEQUENCES) {
                 assertThat(real.state()).isIn(RetentionState.starts());
+                assertThat(real.state().dynamic()).isEqualTo(Map.of(CLUSTER, 720L));
                 SimulatedRetention simulated = new SimulatedRetention(real.state());
                 for (RetentionOperation operation : sequence) {
                     simulated.perform(operation);
@@ -108,7 +110,10 @@ class RetentionSequencesIT {
             Map<String, Long> dynamic = new TreeMap<>();
             for (int broker : BROKERS) {
                 Map<String, Long> file = new TreeMap<>();
-                for (ConfigEntry.ConfigSynonym value : config(broker).get(HOURS).synonyms()) {
+                Config config = config(broker);
+                for (ConfigEntry.ConfigSynonym value : Stream.of(MS, HOURS)
+                        .flatMap(key -> config.get(key).synonyms().stream())
+                        .toList()) {
                     long hours = RetentionState.hours(value.name(), value.value());
                     switch (value.source()) {
                         case STATIC_BROKER_CONFIG -> file.put(value.name(), hours);

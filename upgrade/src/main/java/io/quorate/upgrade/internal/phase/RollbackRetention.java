@@ -91,7 +91,7 @@ record RollbackRetention(RunContext context, Roll back) {
                     + "). Set " + (isOwn ? "that broker's" : "the cluster's") + " dynamic "
                     + jump.get().key() + " to between half and twice its static value of "
                     + jump.get().file() + " with quorate.configs().");
-            return Optional.of(InheritedChange.Defaults.of(restored, StartHazards.withoutClusterDefaults(restored)));
+            return Optional.of(InheritedChange.Defaults.of(restored, StartHazards.afterRejection(restored)));
         }
         boolean resets = release.map(StartHazards::resetsRetention).orElseGet(() -> RetentionReset.mayAffect(now));
         Optional<Long> lost = StartHazards.lostRetention(restored).filter(time -> resets);

@@ -53,7 +53,7 @@ public final class StartHazards {
      * The settings that delete most after a rejection. A broker applies its own values and the cluster's defaults in no fixed order,
      * and a rejected count also fails the second step. So it can lose both, or keep only the defaults if their counts are valid.
      */
-    public static BrokerSettings withoutClusterDefaults(BrokerSettings broker) {
+    public static BrokerSettings afterRejection(BrokerSettings broker) {
         Set<String> keys = broker.values().keySet();
         BrokerSettings defaults = without(broker, Source.DYNAMIC_BROKER, keys);
         BrokerSettings file = without(defaults, Source.DYNAMIC_CLUSTER_DEFAULT, keys);
