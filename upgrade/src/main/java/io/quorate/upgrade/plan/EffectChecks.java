@@ -100,10 +100,15 @@ final class EffectChecks {
         return all;
     }
 
-    private static String describe(PinChange pin) {
+    private String describe(PinChange pin) {
+        List<Integer> others = settings.pinRules().alsoRaisedBy(pin);
         return "the run also changes " + pin.describe() + (pin.isRaise() ? " before the first" : " after the last")
                 + " restart, because this pin would override the files. That needs ALTER_CONFIGS on the cluster. A rollback "
-                + (pin.isRaise() ? "keeps" : "restores") + " the longer time";
+                + (pin.isRaise() ? "keeps" : "restores") + " the longer time"
+                + (others.isEmpty()
+                        ? ""
+                        : ". It also applies to " + Text.named("broker", others)
+                                + ", so make sure that the disks there have room");
     }
 
     private static List<String> sentences(Map<String, Set<Integer>> remarks) {

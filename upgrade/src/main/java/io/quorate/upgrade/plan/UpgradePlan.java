@@ -309,7 +309,7 @@ public final class UpgradePlan implements Plan {
      * old value, it is called a <i>pin</i>, and the run changes it to the time that the request states. Any other dynamic value is left
      * alone, and so is a pin if the request only removes a line.
      *
-     * <p>A cluster-wide pin is raised once all brokers that use it have the new time in their files. It is shortened only if the request
+     * <p>A cluster-wide pin is raised to the longest stated time, also for brokers that are not restarted. It is shortened only if the request
      * states the time for each of them. A run never gives a broker a dynamic value that it did not have, and skips a shortening in a
      * stored plan that breaks these rules.
      *

@@ -160,10 +160,11 @@ class DynamicDefaultsTest {
     }
 
     @Test
-    void aCanaryGetsNoValueOfItsOwnAndThePinFollowsWithTheRest() {
-        assertThat(simulation.start(plan(hours(1000).onlyNodes(Set.of(2)))).describe())
-                .contains("FINISHED", "On broker 2, the change of the file has no effect");
-        assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
+    void aCanaryGetsNoValueOfItsOwnButRaisesTheClustersPin() {
+        UpgradePlan canary = plan(hours(1000).onlyNodes(Set.of(2)));
+        assertThat(canary.describe()).contains("It also applies to brokers 1");
+        simulation.start(canary).throwIfFailed();
+        assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(1000)));
 
         simulation.start(plan(hours(1000).onlyNodes(Set.of(1, 3)))).throwIfFailed();
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(1000)));
@@ -181,10 +182,20 @@ class DynamicDefaultsTest {
         UpgradePlanJson.write(fresh, saved);
         String pins = "{\"pinChanges\": {\"" + scope + "/log.retention.ms\": \"" + millis(720) + " -> " + millis(time)
                 + "\"},";
-        UpgradePlan stored = UpgradePlanJson.read(new ByteArrayInputStream(
-                (pins + saved.toString(StandardCharsets.UTF_8).substring(1)).getBytes(StandardCharsets.UTF_8)));
+        UpgradePlan stored = UpgradePlanJson.read(new ByteArrayInputStream((pins
+                        + saved.toString(StandardCharsets.UTF_8)
+                                .substring(1)
+                                .replaceAll("\"pinChanges\" : \\{[^}]*},|\"pinChanges\" : \"\\w+\",", ""))
+                .getBytes(StandardCharsets.UTF_8)));
         assertThat(stored.pinChanges()).hasSize(1);
         assertThatThrownBy(() -> fresh.requireSameAs(stored.toJson())).hasMessageContaining("pin " + scope);
+        if (time > 720) {
+            assertThat(simulation.start(stored).describe()).contains("BLOCKED", "no node was stopped", "plan again");
+            assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
+            simulation.start(fresh).throwIfFailed();
+            assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(time)));
+            return;
+        }
         if (isOnlyInJournal) {
             stopAfterOneNode(stored);
         }

@@ -168,8 +168,10 @@ abstract class RetentionScene {
         }
         boolean onlyPins = before.file(1).equals(before.file(2))
                 && BROKERS.stream().allMatch(broker -> before.effective(broker) == before.inFile(broker));
-        if (onlyPins && operation.brokers().equals(BROKERS) && stated.isPresent()) {
-            assertThat(BROKERS.stream().map(after::effective))
+        if (onlyPins
+                && stated.isPresent()
+                && (operation.brokers().equals(BROKERS) || operation.edit() == RetentionOperation.Edit.RAISE)) {
+            assertThat(operation.brokers().stream().map(after::effective))
                     .as("rule 2: a pin follows")
                     .containsOnly(stated.get());
         }

@@ -48,7 +48,10 @@ class RetentionSequencesIT {
                     request(Edit.RAISE, CANARY, Ending.FINISH),
                     request(Edit.RAISE, BROKERS, Ending.FINISH),
                     request(Edit.LOWER, BROKERS, Ending.FINISH)),
-            List.of(request(Edit.LOWER, CANARY, Ending.ROLL_BACK), request(Edit.RAISE, CANARY, Ending.REVERT)),
+            List.of(
+                    request(Edit.LOWER, CANARY, Ending.ROLL_BACK),
+                    request(Edit.RAISE, CANARY, Ending.REVERT),
+                    ofDefault(Edit.LOWER)),
             List.of(
                     request(Edit.RAISE, BROKERS, Ending.ABORT),
                     ofDefault(Edit.LOWER),

@@ -96,12 +96,9 @@ record PinUpdates(RunContext context) {
         before.replaceAll((node, broker) -> Changes.applied(new PreviousSettings(context, node).known(), broker));
         List<PinChange> missed = new ArrayList<>(rules.find(before));
         for (PinChange pin : PinChange.parse(recorded())) {
-            rules.brokers().forEach((node, broker) -> rules.stated(node, pin.key())
-                    .filter(time -> pin.reaches(node, broker)
-                            && PinChange.dynamic(broker, pin.key()).equals(Optional.of(pin.to())))
-                    .map(time -> new PinChange(pin.scope(), pin.key(), pin.to(), time))
-                    .filter(rules::allows)
-                    .ifPresent(missed::add));
+            if (times(rules.brokers(), pin, PinChange::dynamic).contains(pin.to())) {
+                rules.toStatedTime(pin.scope(), pin.key(), pin.to()).ifPresent(missed::add);
+            }
         }
         List<String> reasons = missed.stream()
                 .filter(PinChange::isRaise)

@@ -105,7 +105,9 @@ public record PinChange(String scope, String key, long from, long to) {
     public String remedy() {
         return (isRaise() ? "To raise it to " : "To shorten it to ") + RetentionReset.describe(to)
                 + (scope.equals(CLUSTER) ? " for the whole cluster" : "")
-                + (!isRaise() && key.equals(RetentionReset.RETENTION) ? ", which deletes older records" : "")
+                + (!isRaise() && key.equals(RetentionReset.RETENTION)
+                        ? ", which deletes older records and may need Risk.DATA_LOSS"
+                        : "")
                 + ", call " + call();
     }
 

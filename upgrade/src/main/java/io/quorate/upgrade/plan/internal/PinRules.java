@@ -6,6 +6,7 @@ import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,8 @@ import java.util.function.IntFunction;
  *
  * <ol>
  *   <li>Only a pin changes, and only to a time that the request states. Removing a line states none.
- *   <li>It changes where it is set, once all brokers that use it have that time in their files. No broker gets a value of its own,
- *       which would hide later changes of the cluster's default.
- *   <li>It gets shorter only if the request states the time for each of those brokers.
+ *   <li>It changes where it is set. No broker gets a value of its own, which would hide later changes of the cluster's default.
+ *   <li>It rises to the longest stated time. It gets shorter only if the request states that time for each broker that uses it.
  * </ol>
  *
  * @param brokers their settings with the request's changes of the files
@@ -44,28 +44,46 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
         for (String key : PinChange.KEYS) {
             before.forEach((node, broker) -> PinChange.dynamic(broker, key)
                     .filter(from -> PinChange.inFile(broker, key).equals(Optional.of(from)))
-                    .flatMap(from -> stated(node, key)
-                            .map(to -> new PinChange(PinChange.scopeOf(node, broker, key), key, from, to)))
+                    .flatMap(from -> toStatedTime(PinChange.scopeOf(node, broker, key), key, from))
+                    .filter(pin -> stated(node, key).isPresent())
                     .ifPresent(found::add));
         }
-        return found.stream()
+        return found.stream().distinct().toList();
+    }
+
+    /** The change that the request makes to a pin with this value, if any. */
+    public Optional<PinChange> toStatedTime(String scope, String key, long from) {
+        return brokers.keySet().stream()
+                .flatMap(node -> stated(node, key).stream())
                 .distinct()
-                .filter(pin -> pin.from() != pin.to() && allows(pin))
+                .map(to -> new PinChange(scope, key, from, to))
+                .filter(pin -> pin.to() != from && allows(pin))
+                // Unlimited is -1, the largest unsigned number.
+                .max(Comparator.comparing(PinChange::to, Long::compareUnsigned));
+    }
+
+    /** Whether the request gives the new time to one broker that uses the pin, or to all of them if it is shorter. */
+    public boolean allows(PinChange pin) {
+        Optional<Long> time = Optional.of(pin.to());
+        List<Boolean> given = brokers.entrySet().stream()
+                .filter(broker -> pin.reaches(broker.getKey(), broker.getValue()))
+                .map(broker -> stated(broker.getKey(), pin.key()).equals(time)
+                        && PinChange.inFile(broker.getValue(), pin.key()).equals(time))
+                .toList();
+        return given.contains(true) && (pin.isRaise() || !given.contains(false));
+    }
+
+    /** The brokers that a raised pin reaches although their files have another time. */
+    public List<Integer> alsoRaisedBy(PinChange pin) {
+        return brokers.entrySet().stream()
+                .filter(broker -> pin.reaches(broker.getKey(), broker.getValue())
+                        && !PinChange.inFile(broker.getValue(), pin.key()).equals(Optional.of(pin.to())))
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
-    /** Whether a change meets the second and the third rule. */
-    public boolean allows(PinChange pin) {
-        Optional<Long> time = Optional.of(pin.to());
-        return brokers.entrySet().stream()
-                .filter(broker -> pin.reaches(broker.getKey(), broker.getValue()))
-                .allMatch(broker -> PinChange.inFile(broker.getValue(), pin.key())
-                                .equals(time)
-                        && (pin.isRaise() || stated(broker.getKey(), pin.key()).equals(time)));
-    }
-
     /** The time that the request writes into a broker's file. */
-    public Optional<Long> stated(int nodeId, String key) {
+    private Optional<Long> stated(int nodeId, String key) {
         return PinChange.inFile(Changes.applied(changes.apply(nodeId), new BrokerSettings(Map.of())), key);
     }
 
@@ -94,12 +112,12 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
                             + ". Set or remove " + other.getKey() + " in the request"));
         }
         Optional<Long> dynamic = PinChange.dynamic(broker, key);
-        Optional<Long> file = PinChange.inFile(broker, key);
-        if (!edited.isEmpty() && remarks.isEmpty() && dynamic.isPresent() && !dynamic.equals(file)) {
+        Optional<Long> wanted = stated(nodeId, key).or(() -> PinChange.inFile(broker, key));
+        if (!edited.isEmpty() && dynamic.isPresent() && !dynamic.equals(wanted)) {
             String scope = PinChange.scopeOf(nodeId, broker, key);
             remarks.add("the change of the file has no effect: the dynamic " + key + "=" + dynamic.get()
-                    + ", which overrides the " + Text.and(edited) + " there, stays. "
-                    + file.map(time -> new PinChange(scope, key, dynamic.get(), time).remedy())
+                    + ", which overrides the " + Text.and(edited) + " there, stays. If that is intended, do nothing. "
+                    + wanted.map(time -> new PinChange(scope, key, dynamic.get(), time).remedy())
                             .orElse("Change it with quorate.configs()"));
         }
         return remarks;
