@@ -47,6 +47,8 @@ final class AdminConnection implements InvocationHandler {
     @SuppressWarnings("ThreadLocalUsage") // removed after each use
     private final ThreadLocal<WatchedAdmin> sending = new ThreadLocal<>();
 
+    private final MetadataStore store = new MetadataStore(this::connections);
+
     private volatile WatchedAdmin current;
     private volatile @Nullable Deadline undecided;
     private volatile boolean closed;
@@ -80,6 +82,26 @@ final class AdminConnection implements InvocationHandler {
     /** A proxy, because each release of kafka-clients has other methods. */
     Admin asAdmin() {
         return (Admin) Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, this);
+    }
+
+    /** How long Kafka's client waits for a response before it sends the request again. */
+    Duration requestTimeout() {
+        Object millis = resolved.getOrDefault("request.timeout.ms", 30_000);
+        return Duration.ofMillis(Long.parseLong(millis.toString().strip()));
+    }
+
+    /** For questions of the connection itself, which have time to get past one frozen broker. */
+    AdminCalls calls() {
+        return new AdminCalls(asAdmin(), requestTimeout().multipliedBy(2)).withoutRetries();
+    }
+
+    boolean mayUseZooKeeper(Duration limit) {
+        return store.mayBeZooKeeper(calls(), limit);
+    }
+
+    private Object connections() {
+        WatchedAdmin client = current;
+        return List.of(client, client.connectionsOpened());
     }
 
     /** Whether a call can be sent now. It may wait briefly for a client that is connecting. */

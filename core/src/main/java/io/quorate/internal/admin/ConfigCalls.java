@@ -99,6 +99,13 @@ public final class ConfigCalls {
                         .needs(key -> acl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
     }
 
+    /** Whether brokers may read topic configs from ZooKeeper. Cached; true in doubt, and false for an application's own client. */
+    public boolean mayBeInZooKeeper() {
+        return AdminConnection.of(admin)
+                .filter(own -> own.mayUseZooKeeper(calls.timeLeft()))
+                .isPresent();
+    }
+
     public Reply<Config> describeWithSynonyms(ConfigResource resource) {
         return describe(List.of(resource), key -> key, (key, config) -> config, () -> new DescribeConfigsOptions()
                         .includeSynonyms(true))

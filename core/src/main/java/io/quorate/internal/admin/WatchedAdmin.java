@@ -52,6 +52,10 @@ final class WatchedAdmin {
         return open.getAsLong() > 0 && established.getAsLong() > 0;
     }
 
+    long connectionsOpened() {
+        return established.getAsLong();
+    }
+
     /** Whether it loses its connections, and no call has succeeded yet. */
     boolean neverWorked() {
         return !answered && ended.getAsLong() > 1;
