@@ -31,6 +31,11 @@ record AlertRule(String name, String condition, String hold, String severity, Te
         return new AlertRule(name, condition, hold, "info", text);
     }
 
+    /** Gives the result a constant label {@code status}, because each change of a label would restart the hold. */
+    static String withStatus(String status, String condition) {
+        return "label_replace(" + condition + ", \"status\", \"" + status + "\", \"status\", \".*\")";
+    }
+
     YamlMap yaml() {
         return new YamlMap()
                 .put("alert", name)

@@ -6,31 +6,54 @@ import java.util.List;
 
 /** Alerts for consumer groups: by what they do, since no number of offsets is too many for all. */
 final class GroupRules {
+    private static final String STATUS = "kafka_group_status";
+    private static final String STALLED = "KafkaGroupStalled";
+    private static final String STOPPED = "KafkaGroupStopped";
+
     private GroupRules() {}
 
     static List<AlertRule> of(Selector in) {
         return List.of(
                 AlertRule.warning(
-                        "KafkaGroupStalled",
-                        in.series("kafka_group_status", "status=\"stalled\"") + " == 1",
+                        STALLED,
+                        stuck(in, "stalled", STALLED, STOPPED),
                         "10m",
                         new Text(
-                                "Group {{ $labels.group }} has members but is not committing offsets, although"
-                                        + " records are arriving",
-                                "Look for a record that it cannot process, or for a processing step that hangs.")),
+                                "Group {{ $labels.group }} has lag and is not committing offsets",
+                                "Look for a record that it cannot process, a processing step that hangs, or an application that keeps crashing.")),
                 AlertRule.warning(
-                        "KafkaGroupStopped",
-                        in.series("kafka_group_status", "status=\"stopped\"") + " == 1",
+                        STOPPED,
+                        stuck(in, "stopped", STOPPED, STALLED),
                         "10m",
                         new Text(
-                                "Group {{ $labels.group }} has lag and no members",
-                                "Start its application if it is down. A running job may have no members, and a small lag may be only transaction markers.")),
+                                "Group {{ $labels.group }} has lag, and no members that make progress",
+                                "Start its application if it is down. If it keeps crashing, look for a record that it cannot process."
+                                        + " A running job may have no members, and a small lag may be only transaction markers.")),
+                AlertRule.warning(
+                        "KafkaGroupLosingRecords",
+                        "max_over_time(" + in.series("kafka_group_losing_records") + "[15m]) == 1",
+                        "0m",
+                        new Text(
+                                "Group {{ $labels.group }} lost records: they were deleted before it had consumed them",
+                                "Unless the topic was purged on purpose, raise its retention, then add consumers or make them faster.")),
                 AlertRule.info(
                         "KafkaGroupRewound",
-                        in.series("kafka_group_status", "status=\"rewound\"") + " == 1",
+                        in.series(STATUS, "status=\"rewound\"") + " == 1",
                         "0m",
                         new Text(
                                 "The committed offsets of group {{ $labels.group }} moved backwards",
                                 "It is reprocessing records. Check whether its offsets were reset on purpose.")));
+    }
+
+    /**
+     * A crash loop alternates between stalled and stopped, so both count, as does a short time without a known status. The alert that
+     * fires first stays until the group recovers, and keeps the other quiet. Six minutes are more than half the hold, so one of the two
+     * fires whatever the rhythm.
+     */
+    private static String stuck(Selector in, String status, String alert, String other) {
+        String stuck = in.recently(STATUS, "status=~\"stalled|stopped\"", "3m") + " unless ignoring (status) "
+                + in.series(STATUS, "status!~\"stalled|stopped|unknown\"") + " == 1";
+        String first = in.recently(STATUS, "status=\"" + status + "\"", "6m") + " unless " + in.firing(other);
+        return AlertRule.withStatus(status, "(" + stuck + ") and (" + in.firing(alert) + " or (" + first + "))");
     }
 }

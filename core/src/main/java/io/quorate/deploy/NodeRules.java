@@ -24,14 +24,15 @@ final class NodeRules {
                                         + " may be stale. Start controllers until a majority is running.")),
                 AlertRule.warning(
                         "KafkaQuorumVoterLagging",
-                        in.series("kafka_quorum_voters", "state!=\"caught_up\"") + " > 0",
+                        "sum without (state) (" + in.series("kafka_quorum_voters", "state!=\"caught_up\"") + ") > 0",
                         "2m",
                         new Text(
-                                "{{ $value }} voters of the quorum are {{ $labels.state }}",
+                                "{{ $value }} voters of the quorum are not caught up",
                                 "Start or replace the controllers that are down. Do not restart one that is caught up.")),
                 AlertRule.warning(
                         "KafkaBrokerOffline",
-                        in.series("kafka_broker_online") + " == 0",
+                        // The address changes when a broker registers again, or loses its registration.
+                        "min without (host, port) (" + in.series("kafka_broker_online") + ") == 0",
                         "2m",
                         new Text(
                                 "Broker {{ $labels.broker_id }} is not online",

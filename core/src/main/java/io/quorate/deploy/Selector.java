@@ -27,6 +27,17 @@ record Selector(String matcher) {
         return all.isEmpty() ? metric : metric + "{" + String.join(",", all) + "}";
     }
 
+    /** Returns the firing instances of an alert about a status, with only the labels that say whose status it is. */
+    String firing(String alert) {
+        return "max without (alertname, alertstate, severity, status) ("
+                + series("ALERTS", "alertname=\"" + alert + "\"", "alertstate=\"firing\"") + ")";
+    }
+
+    /** Returns what had a matching status within the range, without the label {@code status}. */
+    String recently(String metric, String status, String range) {
+        return "max without (status) (max_over_time(" + series(metric, status) + "[" + range + "])) == 1";
+    }
+
     /** Returns the series that stands for all topics. */
     String total(String metric) {
         return series(metric, "topic=\"__total__\"");

@@ -36,7 +36,7 @@ final class SightRules {
                                         + " permissions of the monitor's principal.")),
                 AlertRule.critical(
                         "KafkaHealthCritical",
-                        in.series(STATUS, "status=\"critical\"") + " == 1",
+                        critical(in),
                         "5m",
                         new Text(
                                 "The cluster is in a critical state",
@@ -48,5 +48,15 @@ final class SightRules {
                         new Text(
                                 "{{ $value }} series of {{ $labels.metric }} are over the limit and not shown",
                                 "Raise the limit in ClusterMetrics, or use only the totals.")));
+    }
+
+    /** A failing cluster can alternate between critical and unknown. Unknown counts as critical until its own alert fires. */
+    private static String critical(Selector in) {
+        String critical = "status=\"critical\"";
+        return AlertRule.withStatus(
+                "critical",
+                in.series(STATUS, critical) + " == 1 or ignoring (status) (" + in.recently(STATUS, critical, "3m")
+                        + " and ignoring (status) " + in.series(STATUS, "status=\"unknown\"") + " == 1 unless "
+                        + in.firing("KafkaHealthUnknown") + ")");
     }
 }

@@ -26,7 +26,7 @@ groups:
       summary: "The health of the cluster is unknown"
       action: "Treat it as down until it responds. Check the brokers, the network and the permissions of the monitor's principal."
   - alert: KafkaHealthCritical
-    expr: "kafka_health_status{status=\"critical\"} == 1"
+    expr: "label_replace(kafka_health_status{status=\"critical\"} == 1 or ignoring (status) (max without (status) (max_over_time(kafka_health_status{status=\"critical\"}[3m])) == 1 and ignoring (status) kafka_health_status{status=\"unknown\"} == 1 unless max without (alertname, alertstate, severity, status) (ALERTS{alertname=\"KafkaHealthUnknown\",alertstate=\"firing\"})), \"status\", \"critical\", \"status\", \".*\")"
     for: "5m"
     labels:
       severity: critical
@@ -50,15 +50,15 @@ groups:
       summary: "The controller quorum has no leader, or is unreachable"
       action: "No topics can be created, replicas moved or leaders elected, and other metrics may be stale. Start controllers until a majority is running."
   - alert: KafkaQuorumVoterLagging
-    expr: "kafka_quorum_voters{state!=\"caught_up\"} > 0"
+    expr: "sum without (state) (kafka_quorum_voters{state!=\"caught_up\"}) > 0"
     for: "2m"
     labels:
       severity: warning
     annotations:
-      summary: "{{ $value }} voters of the quorum are {{ $labels.state }}"
+      summary: "{{ $value }} voters of the quorum are not caught up"
       action: "Start or replace the controllers that are down. Do not restart one that is caught up."
   - alert: KafkaBrokerOffline
-    expr: "kafka_broker_online == 0"
+    expr: "min without (host, port) (kafka_broker_online) == 0"
     for: "2m"
     labels:
       severity: warning
@@ -154,21 +154,29 @@ groups:
       summary: "A replication throttle is set, but no reassignment is in progress"
       action: "Remove it: replicas that fall behind cannot catch up under it."
   - alert: KafkaGroupStalled
-    expr: "kafka_group_status{status=\"stalled\"} == 1"
+    expr: "label_replace((max without (status) (max_over_time(kafka_group_status{status=~\"stalled|stopped\"}[3m])) == 1 unless ignoring (status) kafka_group_status{status!~\"stalled|stopped|unknown\"} == 1) and (max without (alertname, alertstate, severity, status) (ALERTS{alertname=\"KafkaGroupStalled\",alertstate=\"firing\"}) or (max without (status) (max_over_time(kafka_group_status{status=\"stalled\"}[6m])) == 1 unless max without (alertname, alertstate, severity, status) (ALERTS{alertname=\"KafkaGroupStopped\",alertstate=\"firing\"}))), \"status\", \"stalled\", \"status\", \".*\")"
     for: "10m"
     labels:
       severity: warning
     annotations:
-      summary: "Group {{ $labels.group }} has members but is not committing offsets, although records are arriving"
-      action: "Look for a record that it cannot process, or for a processing step that hangs."
+      summary: "Group {{ $labels.group }} has lag and is not committing offsets"
+      action: "Look for a record that it cannot process, a processing step that hangs, or an application that keeps crashing."
   - alert: KafkaGroupStopped
-    expr: "kafka_group_status{status=\"stopped\"} == 1"
+    expr: "label_replace((max without (status) (max_over_time(kafka_group_status{status=~\"stalled|stopped\"}[3m])) == 1 unless ignoring (status) kafka_group_status{status!~\"stalled|stopped|unknown\"} == 1) and (max without (alertname, alertstate, severity, status) (ALERTS{alertname=\"KafkaGroupStopped\",alertstate=\"firing\"}) or (max without (status) (max_over_time(kafka_group_status{status=\"stopped\"}[6m])) == 1 unless max without (alertname, alertstate, severity, status) (ALERTS{alertname=\"KafkaGroupStalled\",alertstate=\"firing\"}))), \"status\", \"stopped\", \"status\", \".*\")"
     for: "10m"
     labels:
       severity: warning
     annotations:
-      summary: "Group {{ $labels.group }} has lag and no members"
-      action: "Start its application if it is down. A running job may have no members, and a small lag may be only transaction markers."
+      summary: "Group {{ $labels.group }} has lag, and no members that make progress"
+      action: "Start its application if it is down. If it keeps crashing, look for a record that it cannot process. A running job may have no members, and a small lag may be only transaction markers."
+  - alert: KafkaGroupLosingRecords
+    expr: "max_over_time(kafka_group_losing_records[15m]) == 1"
+    for: "0m"
+    labels:
+      severity: warning
+    annotations:
+      summary: "Group {{ $labels.group }} lost records: they were deleted before it had consumed them"
+      action: "Unless the topic was purged on purpose, raise its retention, then add consumers or make them faster."
   - alert: KafkaGroupRewound
     expr: "kafka_group_status{status=\"rewound\"} == 1"
     for: "0m"

@@ -29,6 +29,14 @@ public record GroupHealth(
         OptionalLong maxLag,
         Optional<LagTime> behind,
         OptionalInt members) {
+    /**
+     * {@return whether records were recently deleted before the group's members had committed them} This holds for 36 polls after the
+     * last loss, or for ten if the group has caught up. Meanwhile, the status is {@link GroupStatus#LAGGING} or worse.
+     */
+    public boolean isLosingRecords() {
+        return reason.contains(RecentLoss.REASON);
+    }
+
     /** {@return a human-readable summary} */
     public String describe() {
         return "group " + groupId + " is " + status + ": " + reason

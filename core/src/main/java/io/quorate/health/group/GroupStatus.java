@@ -20,7 +20,10 @@ package io.quorate.health.group;
 public enum GroupStatus {
     /** The group has no lag, or its lag is decreasing. */
     OK,
-    /** The group is consuming, but its lag on some partition never decreased during the last ten polls. */
+    /**
+     * The group is consuming, but its lag on some partition never decreased during the last ten polls, or it
+     * {@linkplain GroupHealth#isLosingRecords() is losing records}.
+     */
     LAGGING,
     /** The group has members, but its committed offset is not advancing on a partition with lag. */
     STALLED,

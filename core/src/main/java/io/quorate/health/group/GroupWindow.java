@@ -33,6 +33,9 @@ final class GroupWindow {
     private Set<String> abandoned = Set.of();
 
     private final Checkpoints checkpoints = new Checkpoints();
+    private final RecentLoss loss = new RecentLoss();
+    private final CrashLoop crashLoop = new CrashLoop();
+    private boolean hasMembers;
     private int looksBeyondEnd;
     private int looksWithoutMembers;
     private int looksSinceMembers;
@@ -65,12 +68,18 @@ final class GroupWindow {
         });
         // A look that could not count the members says nothing about them.
         if (group.members().isPresent()) {
-            looksSinceMembers = group.members().getAsInt() == 0 ? Math.min(2, looksSinceMembers + 1) : 0;
+            hasMembers = group.members().getAsInt() > 0;
+            looksSinceMembers = hasMembers ? 0 : Math.min(2, looksSinceMembers + 1);
+        }
+        if (hasMembers && look.lostIn != null) {
+            loss.seenIn(look.lostIn);
         }
         checkpoints.add(looksSinceMembers, look.advanced, look.maxLag.orElse(0) > 0);
         looksBeyondEnd = look.beyondEnd == null ? 0 : looksBeyondEnd + 1;
         PartitionVerdict verdict =
                 stopped(look).orElseGet(() -> look.verdict(group.partitions().gaps()));
+        boolean caughtUp = look.unread == null && look.maxLag.orElse(0) <= 1; // a final marker may remain
+        verdict = loss.addTo(crashLoop.addTo(verdict, look.advanced || caughtUp), caughtUp);
         boolean lagMayBeHidden = look.unread != null && look.maxLag.orElse(0) == 0;
         return new GroupHealth(
                 group.groupId(),
@@ -118,6 +127,7 @@ final class GroupWindow {
         private final List<GroupPartition> counted = new ArrayList<>();
         private OptionalLong maxLag = OptionalLong.empty();
         private @Nullable TopicPartition worstLagAt;
+        private @Nullable TopicPartition lostIn;
         private @Nullable LagTime behind;
         private @Nullable PartitionVerdict worst;
         private @Nullable Gap unread;
@@ -153,7 +163,10 @@ final class GroupWindow {
                     ? below.remaining()
                     : ((PartitionLag.Lag) one.lag()).offsets();
             PartitionWindow window = partitions.computeIfAbsent(partition, any -> new PartitionWindow());
-            window.add(commit, lag, commit + lost + lag, millis);
+            window.add(commit, lag, lost, millis);
+            if (window.lostRecords()) {
+                lostIn = partition;
+            }
             advanced |= window.advancedIn(1);
             if (maxLag.isEmpty() || lag > maxLag.getAsLong()) {
                 maxLag = OptionalLong.of(lag);

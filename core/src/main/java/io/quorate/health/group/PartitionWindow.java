@@ -31,7 +31,13 @@ final class PartitionWindow {
     /** How many looks since then found something to read. */
     private int looksWaiting;
 
-    void add(long commit, long lag, long end, long millis) {
+    /** The log start at the last poll if it was after the commit, or else 0. */
+    private long startAfterCommit;
+
+    private boolean lostRecords;
+
+    void add(long commit, long lag, long lost, long millis) {
+        long end = commit + lost + lag;
         looksWaiting = looks == 0 || commit != commits[looks - 1] || lag == 0 ? 0 : looksWaiting + 1;
         if (looks > 0) {
             compare(commit, end);
@@ -49,6 +55,22 @@ final class PartitionWindow {
         }
         lastEnd = end;
         ends.add(end, millis);
+        // A commit can stay below the start of an empty log for ever, so only a start that moves is news.
+        lostRecords = looks == 1
+                ? lost > MARKERS && lag > 0
+                : commit + lost > startAfterCommit && moreThanMarkers(lost, commit + lost);
+        startAfterCommit = lost > 0 ? commit + lost : 0;
+    }
+
+    /** A few deleted offsets count as records only if the group had a backlog, or was stalled. */
+    private boolean moreThanMarkers(long lost, long start) {
+        boolean backlog = lagAtCommit > MARKERS || (advancedIn(LOOKS) && endAtCommit > start);
+        return lost > MARKERS || (lost > 1 && (backlog || looksSinceWritten >= LOOKS - 1));
+    }
+
+    /** Whether the last poll found newly deleted records that the group had not committed. */
+    boolean lostRecords() {
+        return lostRecords;
     }
 
     private void compare(long commit, long end) {

@@ -29,6 +29,7 @@ enum Family {
     GROUP_LAG("kafka.group.lag", "Total lag of the group, in offsets", "group"),
     GROUP_LAG_MAX("kafka.group.lag.max", "Largest lag of the group in one partition, in offsets", "group"),
     GROUP_LAG_SECONDS("kafka.group.lag.seconds", "Estimated lag of the group, in seconds", "group"),
+    GROUP_LOSING("kafka.group.losing.records", "1 if the group recently lost unread records, else 0", "group"),
     GROUP_MEMBERS("kafka.group.members", "Members of the group", "group"),
     GROUP_STATUS("kafka.group.status", "1 for the current status of the group", "group,status"),
     HANGING_TRANSACTIONS("kafka.transactions.hanging", "Partitions with a hanging transaction", "topic"),

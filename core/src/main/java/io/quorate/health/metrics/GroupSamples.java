@@ -52,7 +52,7 @@ final class GroupSamples {
                         ? now
                         : lastInUse.getOrDefault(group.groupId(), Instant.MIN);
         return Comparator.comparing(used.andThen(now.minus(RECENT)::isBefore))
-                .thenComparing(group -> group.status().isAlarming())
+                .thenComparing(group -> group.status().isAlarming() || group.isLosingRecords())
                 .thenComparing(used)
                 .thenComparingLong(group -> group.maxLag().orElse(0))
                 .reversed()
@@ -74,6 +74,9 @@ final class GroupSamples {
                 .map(LagTime::atLeast)
                 .ifPresent(time -> samples.put(Family.GROUP_LAG_SECONDS, time.toMillis() / MILLIS, id));
         group.members().ifPresent(members -> samples.put(Family.GROUP_MEMBERS, members, id));
+        if (zeroIsKnown || group.isLosingRecords()) {
+            samples.put(Family.GROUP_LOSING, group.isLosingRecords() ? 1 : 0, id);
+        }
         samples.put(Family.GROUP_STATUS, 1, id, name(group.status()));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.deploy.GrafanaDashboard;
 import io.quorate.deploy.PrometheusRules;
+import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupStatus;
 import io.quorate.health.monitor.HealthEvent;
 import io.quorate.health.monitor.HealthSnapshot;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The shipped alerts and dashboard against what is really scraped, with Prometheus' own tool as the judge of the alerts. */
@@ -131,11 +135,96 @@ class AlertsTest {
                 List.of("KafkaMetricsLeftOut"));
     }
 
+    /** A letter is a minute: S is stalled, x stopped, ? unknown and a dot OK. */
+    @ParameterizedTest
+    @CsvSource({
+        "SxSxSxSxSxSxSxSxSxSxSxSx.., KafkaGroupStalled, 10, 24",
+        "SxxxxxSxxxxxSxxxxxSxxxxx.., KafkaGroupStalled, 10, 24",
+        "xSxxSxxxxxxxxxxxxSxxxxxS.., KafkaGroupStopped, 10, 24",
+        "SxxxxxxxxSxxxxxxxxSxxxxx.., KafkaGroupStopped, 11, 24",
+        "SSxxxxxxxxxxxxxxxxxxxxxx.., KafkaGroupStopped, 12, 24",
+        "xxSSSSSSSSSSSSSSSSSSSSSS.., KafkaGroupStalled, 12, 24",
+        "SSSSSSSSSSSxxxxxxxxxxxxx.., KafkaGroupStalled, 10, 24",
+        "SSSS?SSSS?SSSS?SSSS?SSSS.., KafkaGroupStalled, 10, 24",
+        "xxxxxxxx.xxxxxxxx.SSSxxx.., none, 0, 0",
+        "SS????????????????????????, none, 0, 0"
+    })
+    void aStuckGroupPagesOnceUntilItRecovers(String minutes, String alert, int from, int until) throws Exception {
+        Map<Character, String> statuses = Map.of('S', "stalled", 'x', "stopped", '?', "unknown", '.', "ok");
+        assertPasses(Promtool.timeline(
+                scrapes(minutes, one -> "kafka_group_status{group=\"billing\",status=\"" + statuses.get(one) + "\"} 1"),
+                alert,
+                from,
+                until));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CC?CC??CC?CC.., KafkaHealthCritical, 5, 12",
+        "CCC?????????.., KafkaHealthUnknown, 5, 12",
+        "CC?.CC?.CC?..., none, 0, 0"
+    })
+    void aClusterBetweenCriticalAndUnknownPagesOnce(String minutes, String alert, int from, int until)
+            throws Exception {
+        assertPasses(Promtool.timeline(
+                scrapes(
+                        minutes,
+                        one -> "kafka_health_status{status=\"critical\"} " + (one == 'C' ? 1 : 0)
+                                + "\nkafka_health_status{status=\"unknown\"} " + (one == '?' ? 1 : 0)),
+                alert,
+                from,
+                until));
+    }
+
+    @Test
+    void aNodeWhoseLabelsAlternatePagesOnce() throws Exception {
+        assertPasses(Promtool.timeline(
+                scrapes(
+                        "ababab",
+                        one -> "kafka_quorum_voters{state=\"" + (one == 'a' ? "lagging" : "unknown") + "\"} 1"),
+                "KafkaQuorumVoterLagging",
+                2,
+                6));
+        assertPasses(Promtool.timeline(
+                scrapes("ababab", one -> "kafka_broker_online{broker_id=\"1\",host=\"" + one + "\",port=\"9092\"} 0"),
+                "KafkaBrokerOffline",
+                2,
+                6));
+    }
+
+    @Test
+    void repeatedLossesPageOnceAndTheAlertEndsByItself() throws Exception {
+        GroupHealth well = Faults.group("billing", GroupStatus.OK, 0);
+        GroupHealth losing = new GroupHealth(
+                "billing",
+                GroupStatus.LAGGING,
+                "lost unread records to retention or a purge in orders-0",
+                well.lag(),
+                well.maxLag(),
+                well.behind(),
+                well.members());
+        String loss = scraped(Faults.none().groups(losing).snapshot());
+        List<String> minutes =
+                new ArrayList<>(Collections.nCopies(32, scraped(Faults.none().snapshot())));
+        minutes.set(2, loss);
+        minutes.set(12, loss);
+
+        assertPasses(Promtool.timeline(minutes, "KafkaGroupLosingRecords", 2, 27));
+    }
+
+    private static List<String> scrapes(String minutes, Function<Character, String> series) {
+        return minutes.chars()
+                .mapToObj(one -> "kafka_health_snapshot_age_seconds 1\n" + series.apply((char) one))
+                .toList();
+    }
+
     private void assertFiring(Promtool.Trouble trouble, List<String> alerts) throws Exception {
+        assertPasses(Promtool.unitTest(scraped(Faults.none().snapshot()), trouble, alerts));
+    }
+
+    private void assertPasses(String test) throws Exception {
         assumePromtool();
-        Files.writeString(
-                directory.resolve("test.yml"),
-                Promtool.unitTest(scraped(Faults.none().snapshot()), trouble, alerts));
+        Files.writeString(directory.resolve("test.yml"), test);
 
         Promtool.Ended ended = Promtool.run(directory, "test", "rules", "test.yml");
 

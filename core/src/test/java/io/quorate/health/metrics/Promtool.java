@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -96,6 +97,40 @@ final class Promtool {
                 .append(alerts.isEmpty() ? " []\n" : "\n");
         for (String alert : alerts) {
             test.append("    - labels: '{alertname=\"").append(alert).append("\"}'\n      value: 1\n");
+        }
+        return test.toString();
+    }
+
+    /**
+     * Writes a unit test of rules for one scrape a minute: only the given alert fires, with one set of labels, and exactly from the
+     * minute {@code from} until before the minute {@code until}. That minute is not checked, because a range includes its start only
+     * before Prometheus 3.
+     */
+    static String timeline(List<String> scrapes, String alert, int from, int until) {
+        StringBuilder test = new StringBuilder(
+                "rule_files: [quorate-alerts.yml]\nevaluation_interval: 1m\ntests:\n- interval: 1m\n  input_series:\n");
+        List<Map<String, String>> values = scrapes.stream()
+                .map(scrape -> samples(scrape).stream()
+                        .collect(Collectors.toMap(line -> line.substring(0, line.lastIndexOf(' ')), Promtool::number)))
+                .toList();
+        values.stream().flatMap(one -> one.keySet().stream()).distinct().forEach(series -> test.append(
+                        "  - series: '" + series + "'\n")
+                .append(values.stream()
+                        .map(one -> one.getOrDefault(series, "stale"))
+                        .collect(Collectors.joining(" ", "    values: '", "'\n"))));
+        test.append("  promql_expr_test:\n");
+        String firing = "ALERTS{alertstate=\"firing\"}";
+        for (int minute = 0; minute < scrapes.size(); minute++) {
+            if (minute == until) {
+                continue;
+            }
+            test.append("  - expr: count by (alertname) (max_over_time(" + firing + "[1d]) and on (alertname) " + firing
+                            + ")\n")
+                    .append("    eval_time: " + minute + "m\n    exp_samples: ")
+                    .append(
+                            minute >= from && minute < until
+                                    ? "[{labels: '{alertname=\"" + alert + "\"}', value: 1}]\n"
+                                    : "[]\n");
         }
         return test.toString();
     }

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.health.group;
+
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers that a group lost records, because its jump over them would otherwise look like catching up. */
+final class RecentLoss {
+    /** {@link GroupHealth} is a released record, so these words in its reason carry the loss. */
+    static final String REASON = "lost unread records to retention or a purge in ";
+
+    /** Six minutes with the monitor's default, which bridges the five between two retention checks of a broker. */
+    private static final int POLLS = 36;
+
+    private @Nullable TopicPartition partition;
+    private int polls;
+
+    void seenIn(TopicPartition lostIn) {
+        partition = lostIn;
+        polls = 0;
+    }
+
+    /** Call once for each poll. */
+    PartitionVerdict addTo(PartitionVerdict verdict, boolean caughtUp) {
+        if (partition == null || ++polls > (caughtUp ? PartitionWindow.LOOKS : POLLS)) {
+            partition = null;
+            return verdict;
+        }
+        return verdict.status().isAlarming()
+                ? new PartitionVerdict(verdict.status(), verdict.reason() + "; " + REASON + partition)
+                : new PartitionVerdict(GroupStatus.LAGGING, REASON + partition);
+    }
+}
