@@ -99,6 +99,7 @@ final class TopicMonitors implements AutoCloseable {
                 .callTimeout(ClientSettings.of(configs).callTimeout(CALL_TIMEOUT))
                 .pollInterval(interval)
                 .configInterval(interval)
+                .spareZooKeeper()
                 .topics(topics)
                 .withoutGroups()
                 // The topics alone decide: the restart of a broker is no reason to take every instance out of service.

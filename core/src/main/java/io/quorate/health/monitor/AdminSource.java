@@ -114,6 +114,13 @@ final class AdminSource implements ClusterSource {
     }
 
     @Override
+    public boolean sparesZooKeeper() {
+        return scope.spareZooKeeper()
+                && !ownTopics().orElse(Set.of()).isEmpty()
+                && new AdminCalls(admin.get(), callTimeout).configs().mayBeInZooKeeper();
+    }
+
+    @Override
     public Map<String, Set<AclOperation>> authorizedOperations(Set<String> topics, Duration limit) {
         return new AdminCalls(admin.get(), callTimeout)
                 .within(limit)

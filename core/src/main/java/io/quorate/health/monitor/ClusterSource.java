@@ -30,6 +30,9 @@ interface ClusterSource extends AutoCloseable {
     /** The application's own topics; empty if the whole cluster is monitored. */
     Optional<Set<String>> ownTopics();
 
+    /** Whether {@link HealthMonitorBuilder#spareZooKeeper()} applies to this cluster. */
+    boolean sparesZooKeeper();
+
     /** What the principal may do on topics. Never throws a Kafka error: a topic for which nothing is reported in time is left out. */
     Map<String, Set<AclOperation>> authorizedOperations(Set<String> topics, Duration limit);
 

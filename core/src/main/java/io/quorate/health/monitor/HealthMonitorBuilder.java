@@ -45,6 +45,7 @@ public final class HealthMonitorBuilder {
     private @Nullable Set<String> topics;
     private Time time = Time.system();
     private boolean assumeVisible;
+    private boolean spareZooKeeper;
 
     HealthMonitorBuilder(Map<String, Object> adminConfigs) {
         this.adminConfigs = new HashMap<>(adminConfigs);
@@ -97,6 +98,20 @@ public final class HealthMonitorBuilder {
      */
     public HealthMonitorBuilder configInterval(Duration between) {
         this.ofConfigs = atLeastShortest("configInterval", between);
+        return this;
+    }
+
+    /**
+     * On a ZooKeeper cluster, reads the configs of the {@link #topics} when a topic or its ISR changes, instead of at the
+     * {@link #configInterval}. Use it if many instances of an application each run a monitor: while ZooKeeper is down, each monitor that
+     * reads topic configs holds one of a broker's request handlers. A raised {@code min.insync.replicas} is then noticed only at the next
+     * such change. A topic below min ISR is read at every poll, so that a lowered value is noticed. This setting has no effect with KRaft
+     * 3.3 or newer, or without {@link #topics}. It is off by default.
+     *
+     * @return this builder
+     */
+    public HealthMonitorBuilder spareZooKeeper() {
+        this.spareZooKeeper = true;
         return this;
     }
 
@@ -262,7 +277,11 @@ public final class HealthMonitorBuilder {
         Map<String, Object> own = ClientSettings.of(configs().get()).forAdmin(callTimeout);
         KafkaClients.explained(own, () -> new AdminClientConfig(own, false) {});
         AdminSource source = new AdminSource(
-                configs(), callTimeout, groupReader(), new MonitorScope(time, topics, assumeVisible), probe);
+                configs(),
+                callTimeout,
+                groupReader(),
+                new MonitorScope(time, topics, assumeVisible, spareZooKeeper),
+                probe);
         return new HealthMonitor(source, settings(), listeners.copy(), readyWhile);
     }
 

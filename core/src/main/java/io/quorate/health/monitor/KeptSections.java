@@ -53,12 +53,19 @@ final class KeptSections {
 
     private Instant visibilityCheckedAt = Instant.MIN;
 
+    private boolean onTimer = true;
+
     KeptSections(Duration ofConfigs, Duration ofLogDirs) {
         this.intervals = Map.of(
                 Section.FEATURES, ofConfigs,
                 Section.TOPIC_CONFIGS, ofConfigs,
                 Section.BROKER_CONFIGS, ofConfigs,
                 Section.LOG_DIRS, ofLogDirs);
+    }
+
+    /** Without the timer, topic configs are due only once, and nothing expires. */
+    void useTimer(boolean wanted) {
+        onTimer = wanted;
     }
 
     /** What to read at the next look. */
@@ -71,6 +78,9 @@ final class KeptSections {
         });
         if (isVisibilityDue(now)) {
             due.add(Section.LOG_DIRS);
+        }
+        if (!onTimer && topicConfigs.value().isPresent()) {
+            due.remove(Section.TOPIC_CONFIGS);
         }
         return due;
     }
@@ -201,7 +211,7 @@ final class KeptSections {
 
     private <T> Observed<T> shown(Section section, Kept<T> kept, Observed<T> read, Instant now) {
         Duration longest = intervals.getOrDefault(section, Duration.ZERO).multipliedBy(TOO_OLD);
-        return kept.section(now, longest).orElse(read);
+        return kept.section(onTimer ? now : Instant.MIN, longest).orElse(read);
     }
 
     private static <K, V> Observed<Map<K, V>> only(Set<K> keys, Observed<Map<K, V>> section) {

@@ -40,6 +40,7 @@ final class MonitorCycle {
     private final Gate gate;
     private final KeptSections sections;
     private final ThrottleRefresh throttles;
+    private final ConfigsOnChange onChange;
     private final GroupWindows windows = new GroupWindows();
     private final StateDiffer states = new StateDiffer();
     private final GroupDiffer groups = new GroupDiffer();
@@ -64,6 +65,7 @@ final class MonitorCycle {
         this.gate = new Gate(settings.interval(), settings.time());
         this.sections = new KeptSections(settings.ofConfigs(), settings.ofLogDirs());
         this.throttles = new ThrottleRefresh(source, sections);
+        this.onChange = new ConfigsOnChange(source, sections);
         this.transactions = new PartitionSurvey<>(
                 "transactions",
                 source::transactions,
@@ -120,6 +122,12 @@ final class MonitorCycle {
         Set<Section> due = sections.due(now);
         ClusterState read = source.observe(due, topic -> true);
         sections.keep(read, due);
+        boolean sparing = source.sparesZooKeeper();
+        sections.useTimer(!sparing);
+        if (sparing) {
+            onChange.refresh(read, sections.complete(read, now));
+            return sections.complete(read, now);
+        }
         Set<String> urgent = new HashSet<>(sections.newTopics(read));
         source.ownTopics().ifPresent(own -> urgent.addAll(OwnTopics.outOfSync(own, read)));
         if (!due.contains(Section.TOPIC_CONFIGS) && !urgent.isEmpty()) {

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param topics the topics that count, for an application that only wants to know whether it can work; {@code null} if all of
  *     the cluster does
  * @param assumeVisible whether a topic list that cannot be verified counts as complete
+ * @param spareZooKeeper whether the configs of {@code topics} are read without a timer if they are in ZooKeeper
  */
-record MonitorScope(Time time, @Nullable Set<String> topics, boolean assumeVisible) {
+record MonitorScope(Time time, @Nullable Set<String> topics, boolean assumeVisible, boolean spareZooKeeper) {
     private static final Set<Section> OF_TOPICS = EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS);
 
     /** Whether all of the cluster counts. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -33,6 +34,8 @@ final class FakeSource implements ClusterSource {
     final List<String> calls = new ArrayList<>();
     boolean silent;
     boolean rejects;
+    boolean sparing;
+    UnaryOperator<ClusterState.Builder> fault = state -> state;
     boolean throttled;
     List<OngoingReassignment> moves = List.of();
     boolean silentUntilRenewed;
@@ -116,7 +119,12 @@ final class FakeSource implements ClusterSource {
                 case FEATURES -> state.features(Observed.present(new ClusterFeatures(Map.of("kraft.version", 1))));
             }
         }
-        return state.build();
+        return fault.apply(state).build();
+    }
+
+    @Override
+    public boolean sparesZooKeeper() {
+        return sparing;
     }
 
     @Override

@@ -12,6 +12,8 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Clusters;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.TopicReadiness;
 import io.quorate.time.ManualTime;
@@ -75,6 +77,48 @@ class OwnTopicsTest {
         poll(UP, "min.insync.replicas is met");
         source.minIsr = 3;
         poll(DOWN, "below min.insync.replicas=3");
+    }
+
+    @Test
+    void sparingZooKeeperReadsConfigsOnlyAfterAChange() {
+        source.sparing = true;
+        poll(UP, "all replicas are in sync");
+        source.topics = List.of(topic("orders", partition(0, ALL, List.of(1, 2))));
+        poll(UP, "min.insync.replicas is met");
+        assertThat(configReads()).isEqualTo(2);
+
+        time.advance(Duration.ofDays(1));
+        poll(UP, "min.insync.replicas is met");
+        source.fault = state -> state.topics(Observed.of(Map.of(), List.of(late(Gap.topicSubject("orders")))));
+        poll(UNKNOWN, "could not be described");
+        source.fault = state -> state;
+        poll(UP, "min.insync.replicas is met");
+        assertThat(configReads()).isEqualTo(2);
+    }
+
+    @Test
+    void sparingZooKeeperRepeatsAFailedReadAndNoticesALoweredMinIsr() {
+        source.sparing = true;
+        source.topics = List.of(topic("orders", partition(0, ALL, List.of(1))));
+        source.fault =
+                state -> state.topicConfigs(Observed.of(Map.of(), List.of(late(Gap.topicConfigsSubject("orders")))));
+        poll(UNKNOWN, "min.insync.replicas is unknown");
+        source.fault = state -> state;
+        poll(DOWN, "below min.insync.replicas=2");
+        source.minIsr = 1;
+        poll(UP, "min.insync.replicas is met");
+        poll(UP, "min.insync.replicas is met");
+        assertThat(configReads()).isEqualTo(3);
+    }
+
+    private long configReads() {
+        return source.calls.stream()
+                .filter(call -> call.contains("TOPIC_CONFIGS"))
+                .count();
+    }
+
+    private static Gap late(String subject) {
+        return new Gap(subject, Gap.Kind.UNREACHABLE, "timed out");
     }
 
     @Test
