@@ -7,13 +7,17 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.ZooKeeperMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides whether nodes can be stopped now. Every step of a rolling upgrade uses this check, and operators and restart tools can call it
@@ -25,7 +29,8 @@ import java.util.TreeSet;
  * together with another voter. All other nodes must be running. No other tool may hold a {@link io.quorate.cluster.Claim} (an expiring
  * lock) on the cluster or on any node. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is
  * safe to stop, so is every subset. If the broker configs show that the cluster uses ZooKeeper, the conditions on voters do not apply, and
- * ZooKeeper itself is not checked.
+ * ZooKeeper itself is not checked. Instead, the stop is unsafe if another listed broker did not respond, if another broker hosts replicas
+ * but is not listed, or if the controller did not answer the request for the reassignments.
  *
  * <pre>{@code
  * Verdict verdict = RestartSafety.check(quorate.observe(), Set.of(2));
@@ -97,7 +102,9 @@ public final class RestartSafety {
         }
         Set<Integer> down = others(state, meant, reasons);
         down.addAll(meant);
-        if (policy.quorumRule() != QuorumRule.ABSENT && !ZooKeeperMode.isCertain(state)) {
+        if (ZooKeeperMode.isCertain(state)) {
+            withoutQuorum(state, down, reasons);
+        } else if (policy.quorumRule() != QuorumRule.ABSENT) {
             quorum(state, nodes, meant, policy.quorumRule(), reasons);
         }
         new PartitionLosses(state, nodes, alreadyDown, down, policy).addTo(reasons);
@@ -130,6 +137,27 @@ public final class RestartSafety {
             }
         }
         return down;
+    }
+
+    /** With ZooKeeper, no quorum shows a silent broker or a missing controller, and a broker that is down is not listed. */
+    private static void withoutQuorum(ClusterState state, Set<Integer> knownDown, List<UnsafeReason> reasons) {
+        Set<Integer> online = state.onlineBrokers();
+        Set<String> ofOthers = online.stream()
+                .filter(node -> !knownDown.contains(node))
+                .map(node -> "configs of broker " + node)
+                .collect(Collectors.toSet());
+        Stream.concat(
+                        state.brokerConfigs().gaps().stream().filter(gap -> ofOthers.contains(gap.subject())),
+                        state.reassignments().gaps().stream())
+                .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED)
+                .forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
+        Set<Integer> hosts = new TreeSet<>();
+        for (Topic topic : state.topics().orElse(Map.of()).values()) {
+            topic.partitions().forEach(partition -> hosts.addAll(partition.replicas()));
+        }
+        hosts.stream()
+                .filter(node -> !online.contains(node) && !knownDown.contains(node))
+                .forEach(node -> reasons.add(new UnsafeReason.NodeDown(node)));
     }
 
     private static void quorum(

@@ -12,16 +12,20 @@ import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.OpenTransactions;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.health.probe.ProbeReport;
+import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
+import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.PollingAdmin;
+import io.quorate.internal.admin.Reply;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.observe.TieredStorage;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,6 +122,28 @@ final class AdminSource implements ClusterSource {
         return scope.spareZooKeeper()
                 && !ownTopics().orElse(Set.of()).isEmpty()
                 && new AdminCalls(admin.get(), callTimeout).configs().mayBeInZooKeeper();
+    }
+
+    @Override
+    public Set<Integer> unresponsive(Set<Integer> brokers, Duration limit) {
+        AdminCalls calls =
+                new AdminCalls(admin.get(), callTimeout).within(limit).briefly();
+        if (brokers.isEmpty() || !calls.configs().mayBeInZooKeeper()) {
+            return Set.of();
+        }
+        // A broker answers either request without ZooKeeper, and a denial is a response too.
+        Map<Integer, Reply<?>> replies = new HashMap<>();
+        for (int broker : brokers) {
+            replies.put(
+                    broker,
+                    ClientFeature.NODE_FEATURES.isAvailable()
+                            ? calls.cluster().features(broker)
+                            : calls.configs().describe(ConfigCalls.broker(broker)));
+        }
+        replies.values()
+                .removeIf(
+                        reply -> reply.error().filter(AdminErrors::isTransient).isEmpty());
+        return replies.keySet();
     }
 
     @Override

@@ -33,6 +33,9 @@ interface ClusterSource extends AutoCloseable {
     /** Whether {@link HealthMonitorBuilder#spareZooKeeper()} applies to this cluster. */
     boolean sparesZooKeeper();
 
+    /** Those of the brokers that do not respond promptly. With KRaft, none is asked. */
+    Set<Integer> unresponsive(Set<Integer> brokers, Duration limit);
+
     /** What the principal may do on topics. Never throws a Kafka error: a topic for which nothing is reported in time is left out. */
     Map<String, Set<AclOperation>> authorizedOperations(Set<String> topics, Duration limit);
 

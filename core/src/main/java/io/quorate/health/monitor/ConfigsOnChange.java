@@ -7,6 +7,7 @@ import io.quorate.observe.Section;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -37,7 +38,7 @@ final class ConfigsOnChange {
             return;
         }
         Set<String> due = topics.values().stream()
-                .filter(topic -> !topic.equals(atLastRead.get(topic.name())) || isBelowMinIsr(topic, cached))
+                .filter(topic -> !Objects.equals(topic, atLastRead.get(topic.name())) || isBelowMinIsr(topic, cached))
                 .map(Topic::name)
                 .collect(Collectors.toSet());
         if (due.isEmpty()) {

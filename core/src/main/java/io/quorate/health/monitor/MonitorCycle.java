@@ -41,6 +41,7 @@ final class MonitorCycle {
     private final KeptSections sections;
     private final ThrottleRefresh throttles;
     private final ConfigsOnChange onChange;
+    private final SilentBrokers silentBrokers;
     private final GroupWindows windows = new GroupWindows();
     private final StateDiffer states = new StateDiffer();
     private final GroupDiffer groups = new GroupDiffer();
@@ -66,6 +67,7 @@ final class MonitorCycle {
         this.sections = new KeptSections(settings.ofConfigs(), settings.ofLogDirs());
         this.throttles = new ThrottleRefresh(source, sections);
         this.onChange = new ConfigsOnChange(source, sections);
+        this.silentBrokers = new SilentBrokers(source, settings.interval());
         this.transactions = new PartitionSurvey<>(
                 "transactions",
                 source::transactions,
@@ -93,7 +95,7 @@ final class MonitorCycle {
                 source.ping();
                 gate.answered();
             }
-            state = read();
+            state = silentBrokers.addTo(read());
             gate.answered();
         } catch (OperationInterruptedException e) {
             gate.givenUp();

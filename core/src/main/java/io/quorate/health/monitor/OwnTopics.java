@@ -2,6 +2,7 @@
 package io.quorate.health.monitor;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.TopicReadiness.Status;
@@ -64,7 +65,12 @@ final class OwnTopics {
                 topics.stream().filter(name -> state.topic(name).isPresent()).collect(Collectors.toSet());
         // Limited to one interval, so that this optional request does not make the snapshot stale.
         permissions.update(source.authorizedOperations(found, interval));
-        return permissions.applyTo(TopicReadiness.of(topics, state));
+        TopicReadiness readiness = permissions.applyTo(TopicReadiness.of(topics, state));
+        return state.brokers().gaps().stream()
+                .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE && readiness.status() == Status.UP)
+                .findFirst()
+                .map(silent -> new TopicReadiness(Status.UNKNOWN, silent.describe()))
+                .orElse(readiness);
     }
 
     /** Shortens the first pauses: an application often creates its topics just after its monitor has started. */

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -34,6 +35,7 @@ final class FakeSource implements ClusterSource {
     final List<String> calls = new ArrayList<>();
     boolean silent;
     boolean rejects;
+    Set<Integer> dead = Set.of();
     boolean sparing;
     UnaryOperator<ClusterState.Builder> fault = state -> state;
     boolean throttled;
@@ -120,6 +122,11 @@ final class FakeSource implements ClusterSource {
             }
         }
         return fault.apply(state).build();
+    }
+
+    @Override
+    public Set<Integer> unresponsive(Set<Integer> asked, Duration limit) {
+        return asked.stream().filter(dead::contains).collect(Collectors.toSet());
     }
 
     @Override

@@ -111,6 +111,22 @@ class OwnTopicsTest {
         assertThat(configReads()).isEqualTo(3);
     }
 
+    @Test
+    void aSilentBrokerCountsOnceItHasOutlastedASessionInTheIsr() {
+        source.fault = state -> state.quorum(ClusterSource.notAsked("quorum"));
+        source.brokers = 4;
+        for (int pause = 0; pause < 2; pause++) {
+            source.dead = Set.of(4);
+            poll(UP, "in sync");
+            source.dead = Set.of(3, 4);
+            poll(UP, "in sync");
+            poll(UP, "in sync");
+        }
+        poll(UNKNOWN, "broker 3: UNREACHABLE");
+        source.dead = Set.of(4);
+        poll(UP, "in sync");
+    }
+
     private long configReads() {
         return source.calls.stream()
                 .filter(call -> call.contains("TOPIC_CONFIGS"))

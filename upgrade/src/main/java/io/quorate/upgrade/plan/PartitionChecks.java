@@ -18,9 +18,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The checks of partitions: available, redundant, replicated, and not on the move. Only what would stop the run fails them. */
 final class PartitionChecks {
+    private static final String UNTHROTTLE =
+            " Then remove the throttles, for example with ThrottleJanitor: a restarted broker"
+                    + " catches up at the throttled rate, and does not rejoin the ISR while producers write faster.";
+
     private final ClusterState state;
     private final RestartPolicy policy;
     private final List<String> unavailable = new ArrayList<>();
@@ -169,6 +174,31 @@ final class PartitionChecks {
         }
     }
 
+    /** A throttle takes effect only with both a topic's list of replicas and a broker's rate, for the same side. */
+    private List<String> throttles() {
+        List<String> lists = Stream.of("leader", "follower")
+                .filter(side -> state.brokerConfigs().orElse(Map.of()).values().stream()
+                        .anyMatch(broker -> broker.value(side + ".replication.throttled.rate")
+                                .isPresent()))
+                .map(side -> side + ".replication.throttled.replicas")
+                .toList();
+        List<String> saw = new ArrayList<>();
+        state.topicConfigs().orElse(Map.of()).forEach((name, configs) -> {
+            if (lists.stream().anyMatch(key -> !configs.value(key).orElse("").isBlank())
+                    && state.topic(name).filter(this::hasToCatchUp).isPresent()) {
+                saw.add("the replication of " + name + " is throttled");
+            }
+        });
+        return saw;
+    }
+
+    private boolean hasToCatchUp(Topic topic) {
+        return topic.partitions().stream()
+                .map(Partition::replicas)
+                .anyMatch(replicas -> replicas.size() > 1
+                        && (restarted.isEmpty() || replicas.stream().anyMatch(restarted::contains)));
+    }
+
     private void reassignments(Findings findings) {
         List<String> saw = new ArrayList<>();
         List<String> unseen = new ArrayList<>();
@@ -180,8 +210,12 @@ final class PartitionChecks {
                 .forEach(ongoing -> saw.add(ongoing.partition() + " is being reassigned to " + ongoing.target()));
         if (saw.isEmpty() || policy.level() == SafetyLevel.NONE) {
             unseen.addAll(saw);
+            List<String> throttles = saw.isEmpty() ? throttles() : List.of();
+            unseen.addAll(throttles);
             findings.warningIfAny(
-                    PreflightCheck.REASSIGNMENTS, unseen, "Make sure that no reassignment is in progress.");
+                    PreflightCheck.REASSIGNMENTS,
+                    unseen,
+                    "Make sure that no reassignment is in progress." + (throttles.isEmpty() ? "" : UNTHROTTLE));
         } else {
             findings.failed(PreflightCheck.REASSIGNMENTS, saw, "Wait for the reassignment to finish, or cancel it.");
         }

@@ -28,7 +28,7 @@ public enum PreflightCheck {
     REDUNDANCY,
     /** No replica is out of sync. */
     REPLICATION,
-    /** Nothing is being reassigned. */
+    /** Nothing is being reassigned. The check also warns of replication throttles, which slow down a restarted broker. */
     REASSIGNMENTS,
     /** Every voter is running and caught up, and the quorum can survive the loss of a voter. */
     QUORUM,

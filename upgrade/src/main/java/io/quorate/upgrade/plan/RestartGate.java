@@ -2,6 +2,7 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.availability.RestartSafety;
+import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Endpoint;
@@ -9,6 +10,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.upgrade.version.Era;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -48,9 +50,15 @@ public record RestartGate(Era era, Set<Integer> brokers, RestartPolicy policy) {
         ClusterState whole = state.toBuilder()
                 .brokers(Observed.of(expected, state.brokers().gaps()))
                 .claims(Observed.present(List.of())) // a run takes a claim of its own before each stop
+                // The plan has judged these sections, and the user may have overridden what it found.
+                .brokerConfigs(Observed.present(state.brokerConfigs().orElse(Map.of())))
+                .reassignments(Observed.present(state.reassignments().orElse(List.of())))
                 .build();
         return new GateVerdict(
                 RestartSafety.check(whole, toStop, alreadyDown, policy.availability(era)).reasons().stream()
+                        // Likewise for a lost broker that still has replicas, but is not expected.
+                        .filter(reason -> !(reason instanceof UnsafeReason.NodeDown down)
+                                || whole.broker(down.nodeId()).isPresent())
                         .map(GateReason::of)
                         .toList());
     }

@@ -242,6 +242,24 @@ class PreflightTest {
     }
 
     @Test
+    void warnsOfAThrottleOnlyIfItTakesEffect() {
+        for (String side : List.of("leader", "follower")) {
+            Sketch sketch = healthy()
+                    .topicWithInheritedMinIsr("u")
+                    .partition("u", 1, 2, 3)
+                    .topicConfig("u", "leader.replication.throttled.replicas", "*")
+                    .brokerConfig(1, side + ".replication.throttled.rate", "1024");
+
+            assertThat(finding(
+                                    UpgradeSurvey.builder(sketch.state(), Era.KRAFT),
+                                    UpgradeRequest.to(TARGET),
+                                    PreflightCheck.REASSIGNMENTS)
+                            .severity())
+                    .isEqualTo(side.equals("leader") ? Severity.WARNING : Severity.PASSED);
+        }
+    }
+
+    @Test
     void waitsForReassignments() {
         Sketch sketch = healthy();
         OngoingReassignment ongoing =

@@ -15,6 +15,8 @@ import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
 import io.quorate.upgrade.version.Era;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +58,43 @@ class RestartGateTest {
 
         assertThat(verdict.isSafe()).isTrue();
         assertThat(verdict.describe()).isEqualTo("Safe.");
+    }
+
+    @Test
+    void withZooKeeperTheGateLeavesToThePlanWhatRestartSafetyRefuses() {
+        Sketch sketch = healthy().brokerConfig(1, "zookeeper.connect", "localhost:2181");
+        Gap noQuorum = new Gap("quorum", Gap.Kind.UNSUPPORTED, "ZooKeeper");
+        ClusterState sound = sketch.builder()
+                .quorum(Observed.unavailable(noQuorum))
+                .brokerConfigs(sketch.state().brokerConfigs().map(all -> Map.of(1, Objects.requireNonNull(all.get(1)))))
+                .build();
+        ClusterState crashed = sound.toBuilder()
+                .brokerConfigs(Observed.of(
+                        sound.brokerConfigs().orElseThrow(),
+                        List.of(new Gap("configs of broker 4", Gap.Kind.UNREACHABLE, "timed out"))))
+                .build();
+        ClusterState lost = sound.toBuilder()
+                .topics(sketch.partition("t", List.of(1, 2, 3, 5), List.of(1, 2, 3))
+                        .state()
+                        .topics())
+                .build();
+        ClusterState noController = sound.toBuilder()
+                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Kind.UNREACHABLE, "timed out")))
+                .build();
+        ClusterState denied = sound.toBuilder()
+                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Kind.DENIED, "denied")))
+                .build();
+        RestartGate gate = new RestartGate(Era.ZOOKEEPER, Set.of(1, 2, 3, 4), RestartPolicy.DEFAULT);
+
+        for (ClusterState state : List.of(crashed, lost, noController)) {
+            assertThat(RestartSafety.check(state, Set.of(2)).reasons()).hasSize(1);
+            assertThat(gate.check(state, Set.of(2), NONE).reasons()).isEmpty();
+        }
+        for (ClusterState state : List.of(sound, denied, crashed, lost)) {
+            assertThat(RestartSafety.check(state, Set.of(2), Set.of(4, 5), AvailabilityPolicy.DEFAULT)
+                            .reasons())
+                    .isEmpty();
+        }
     }
 
     @Test
