@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.DescribeUserScramCredentialsOptions;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
@@ -46,6 +47,7 @@ public final class AccessCalls {
         return calls.read(Call.single("DescribeClientQuotas", timeoutMs -> admin.describeClientQuotas(
                                 ClientQuotaFilter.all(), new DescribeClientQuotasOptions().timeoutMs(timeoutMs))
                         .entities())
+                .readsZooKeeper(key -> true, (client, keys) -> readQuotas(client))
                 .needsOnCluster(AclOperation.DESCRIBE_CONFIGS));
     }
 
@@ -53,7 +55,17 @@ public final class AccessCalls {
         return calls.read(Call.single("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
                                 List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
                         .all())
+                .readsZooKeeper(key -> true, (client, keys) -> readUsers(client))
                 .needsOnCluster(AclOperation.DESCRIBE));
+    }
+
+    private static KafkaFuture<?> readQuotas(Admin client) {
+        return client.describeClientQuotas(ClientQuotaFilter.all()).entities();
+    }
+
+    /** Also the probe for writes of ACLs: brokers read those from memory, and ALTER on the cluster permits this. */
+    private static KafkaFuture<?> readUsers(Admin client) {
+        return client.describeUserScramCredentials().all();
     }
 
     /** One at a time: a request may name a user only once. */
@@ -61,6 +73,7 @@ public final class AccessCalls {
         calls.write(Call.single("AlterUserScramCredentials", timeoutMs -> admin.alterUserScramCredentials(
                                 List.of(change), new AlterUserScramCredentialsOptions().timeoutMs(timeoutMs))
                         .all())
+                .writesZooKeeper(key -> true, (client, keys) -> readUsers(client))
                 .needsOnCluster(AclOperation.ALTER));
     }
 
@@ -73,6 +86,7 @@ public final class AccessCalls {
                                 (batch, timeoutMs) ->
                                         admin.createAcls(batch, new CreateAclsOptions().timeoutMs(timeoutMs))
                                                 .values()::get)
+                        .writesZooKeeper(key -> true, (client, keys) -> readUsers(client))
                         .needsOnCluster(AclOperation.ALTER));
     }
 
@@ -97,6 +111,7 @@ public final class AccessCalls {
                                         return acl;
                                     });
                         })
+                        .writesZooKeeper(key -> true, (client, keys) -> readUsers(client))
                         .needsOnCluster(AclOperation.ALTER));
     }
 
@@ -115,6 +130,7 @@ public final class AccessCalls {
                                                         .timeoutMs(timeoutMs)
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
+                        .writesZooKeeper(key -> true, (client, keys) -> readQuotas(client))
                         .needsOnCluster(AclOperation.ALTER_CONFIGS));
     }
 }

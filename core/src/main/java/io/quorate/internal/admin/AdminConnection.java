@@ -39,6 +39,8 @@ final class AdminConnection implements InvocationHandler {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     final ClientContext context;
+    final ZooKeeperProbe probe;
+    final ZooKeeperGuard guard;
 
     private final Map<String, Object> resolved;
     private final Function<Map<String, Object>, Admin> factory;
@@ -61,6 +63,8 @@ final class AdminConnection implements InvocationHandler {
         this.context = context;
         this.resolved = resolved;
         this.factory = factory;
+        this.probe = new ZooKeeperProbe(this, factory);
+        this.guard = new ZooKeeperGuard(this, probe);
         boolean usable =
                 BootstrapCheck.usesTls(resolved) || check(BootstrapCheck.BRIEF).isUsable();
         // A client whose metadata never expires connects only for a call. It still refuses invalid settings now.
@@ -261,5 +265,6 @@ final class AdminConnection implements InvocationHandler {
             }
         }
         clients.forEach(client -> client.close(timeout));
+        probe.close();
     }
 }

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
@@ -28,6 +30,9 @@ final class Call<K, V> {
     private ToIntFunction<K> records = key -> 1;
     private BiFunction<K, KafkaException, KafkaException> translation = (key, error) -> error;
     private Function<List<K>, Function<K, Optional<KafkaException>>> guard = keys -> key -> Optional.empty();
+    private Predicate<K> needsZooKeeper = key -> false;
+    private @Nullable BiFunction<Admin, List<K>, KafkaFuture<?>> probe;
+    private boolean itsOwnProbe;
     private boolean sequential;
     private boolean bootstraps;
     private boolean splittable;
@@ -97,6 +102,32 @@ final class Call<K, V> {
     Call<K, V> guardedBy(Function<List<K>, Function<K, Optional<KafkaException>>> check) {
         guard = check;
         return this;
+    }
+
+    /** Marks a read that holds a request handler while ZooKeeper is down. The same read is its {@link ZooKeeperProbe.Request}. */
+    Call<K, V> readsZooKeeper(Predicate<K> keys, BiFunction<Admin, List<K>, KafkaFuture<?>> same) {
+        itsOwnProbe = true;
+        return writesZooKeeper(keys, same);
+    }
+
+    /** Marks such a write. Its probe changes nothing, and should be permitted wherever the write is. */
+    Call<K, V> writesZooKeeper(Predicate<K> keys, BiFunction<Admin, List<K>, KafkaFuture<?>> harmless) {
+        needsZooKeeper = keys;
+        probe = harmless;
+        return this;
+    }
+
+    boolean needsZooKeeper(K key) {
+        return needsZooKeeper.test(key);
+    }
+
+    boolean isItsOwnProbe() {
+        return itsOwnProbe;
+    }
+
+    ZooKeeperProbe.Request probe(List<K> keys) {
+        var request = requireNonNull(probe);
+        return client -> request.apply(client, keys);
     }
 
     /** Sends each batch after the previous one has ended, so that each has the whole timeout. */

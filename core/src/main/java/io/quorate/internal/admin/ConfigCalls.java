@@ -32,6 +32,7 @@ import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.ListClientMetricsResourcesOptions;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,11 @@ public final class ConfigCalls {
                                         resource.apply(key).type().name()))
                                 .flatMap(type ->
                                         obstacles.computeIfAbsent(type, any -> type.obstacle(calls.withoutRetries()))))
+                        .readsZooKeeper(
+                                key -> resource.apply(key).type() == ConfigResource.Type.TOPIC,
+                                (client, batch) -> client.describeConfigs(
+                                                batch.stream().map(resource).toList())
+                                        .all())
                         .translating((key, error) -> AdminErrors.ofDescribeConfigs(resource.apply(key), error))
                         .needs(key -> acl(AclOperation.DESCRIBE_CONFIGS, resource.apply(key))));
     }
@@ -156,10 +162,23 @@ public final class ConfigCalls {
                                                         .timeoutMs(timeoutMs)
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
+                        .writesZooKeeper(
+                                resource -> resource.type() == ConfigResource.Type.TOPIC
+                                        || resource.type() == ConfigResource.Type.BROKER,
+                                ConfigCalls::validateNoChange)
                         .records(resource -> requireNonNull(changes.get(resource)).stream()
                                 .mapToInt(ConfigCalls::records)
                                 .sum())
                         .needs(resource -> acl(AclOperation.ALTER_CONFIGS, resource)));
+    }
+
+    /** A broker reads the stored configs for this. The cluster's defaults stand for those of one broker, which may be dead. */
+    private static KafkaFuture<?> validateNoChange(Admin client, List<ConfigResource> resources) {
+        Map<ConfigResource, Collection<AlterConfigOp>> none = new HashMap<>();
+        resources.forEach(one -> none.put(
+                one.type() == ConfigResource.Type.BROKER ? new ConfigResource(one.type(), "") : one, List.of()));
+        return client.incrementalAlterConfigs(none, new AlterConfigsOptions().validateOnly(true))
+                .all();
     }
 
     /** A controller's batch is also limited to 8 MiB, and a list of throttled replicas can have 32 KB, so long values count as several. */

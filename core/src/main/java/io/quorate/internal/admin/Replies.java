@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -133,7 +133,7 @@ public final class Replies<K, V> {
             awaitWithRetry(slots);
             resendOverflow();
         }
-        connection.ifPresent(own -> explainFailures(own.context));
+        connection.ifPresent(this::explainFailures);
         complete = true;
     }
 
@@ -158,13 +158,15 @@ public final class Replies<K, V> {
         }
     }
 
-    private void explainFailures(ClientContext context) {
+    private void explainFailures(AdminConnection own) {
         Deadline wait = Deadline.after(AdminCalls.diagnosisWait(timeout, deadline));
         Map<KafkaException, KafkaException> explained = new HashMap<>();
         for (Slot slot : slots) {
             if (slot.failure != null) {
-                slot.failure =
-                        explained.computeIfAbsent(slot.failure, failure -> context.explain(failure, wait.left()));
+                slot.failure = explained.computeIfAbsent(slot.failure, failure -> own.probe
+                        .explain(failure)
+                        .filter(named -> call.needsZooKeeper(slot.key))
+                        .orElseGet(() -> own.context.explain(failure, wait.left())));
             }
         }
     }
@@ -233,8 +235,8 @@ public final class Replies<K, V> {
                 continue;
             }
             try {
-                Iterator<KafkaFuture<V>> futures = connection
-                        .map(own -> own.send(call, keys(batch), deadline.cap(rest)))
+                Iterator<? extends Future<V>> futures = connection
+                        .<List<? extends Future<V>>>map(own -> own.guard.send(call, keys(batch), deadline.cap(rest)))
                         .orElseGet(() -> call.send(keys(batch), deadline.cap(rest)))
                         .iterator();
                 batch.forEach(slot -> slot.future = futures.next());
@@ -249,7 +251,7 @@ public final class Replies<K, V> {
         return clientIsDead ? Duration.ZERO : timeout.multipliedBy(2).plus(GRACE);
     }
 
-    private V valueOf(KafkaFuture<V> future)
+    private V valueOf(Future<V> future)
             throws ExecutionException, InterruptedException, java.util.concurrent.TimeoutException {
         Deadline patience = Deadline.after(patience());
         while (hopeless.isEmpty()) {
@@ -276,7 +278,7 @@ public final class Replies<K, V> {
 
     private final class Slot implements Reply<V> {
         private final K key;
-        private @Nullable KafkaFuture<V> future;
+        private @Nullable Future<V> future;
         private @Nullable V value;
         private @Nullable KafkaException failure;
         private boolean withheld;

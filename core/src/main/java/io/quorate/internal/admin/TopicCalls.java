@@ -81,6 +81,12 @@ public final class TopicCalls {
                                                         .retryOnQuotaViolation(false)
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
+                        .writesZooKeeper(name -> true, (client, batch) -> client.createTopics(
+                                        batch.stream().map(byName::get).toList(),
+                                        new CreateTopicsOptions()
+                                                .retryOnQuotaViolation(false)
+                                                .validateOnly(true))
+                                .all())
                         .records(name -> records(requireNonNull(byName.get(name))))
                         .needs(name -> RequiredAcl.topic(AclOperation.CREATE, name)));
     }
@@ -104,6 +110,12 @@ public final class TopicCalls {
                                                         .retryOnQuotaViolation(false)
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
+                        .writesZooKeeper(name -> true, (client, batch) -> client.createPartitions(
+                                        AdminCalls.subset(partitions, batch),
+                                        new CreatePartitionsOptions()
+                                                .retryOnQuotaViolation(false)
+                                                .validateOnly(true))
+                                .all())
                         .records(name -> requireNonNull(partitions.get(name)).totalCount())
                         .needs(name -> RequiredAcl.topic(AclOperation.ALTER, name)));
     }
@@ -116,6 +128,8 @@ public final class TopicCalls {
         calls.write(Call.single("DeleteTopics", timeoutMs -> admin.deleteTopics(
                                 topic,
                                 new DeleteTopicsOptions().timeoutMs(timeoutMs).retryOnQuotaViolation(false))
+                        .all())
+                .writesZooKeeper(key -> true, (client, keys) -> client.describeConfigs(List.of(ConfigCalls.topic(name)))
                         .all())
                 .needs(key -> RequiredAcl.topic(AclOperation.DELETE, name)));
     }

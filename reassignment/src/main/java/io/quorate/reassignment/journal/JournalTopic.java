@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -138,8 +139,7 @@ final class JournalTopic {
 
     /** The end of the log, or 0 without a topic. A former leader that is cut off from the cluster may tell an outdated one. */
     long end() {
-        return withAdmin(
-                calls -> new CompactedTopic(calls, topic, time).cleanupPolicy().isPresent() ? end(calls) : 0);
+        return withAdmin(calls -> exists(calls) ? end(calls) : 0);
     }
 
     private long end(AdminCalls calls) {
@@ -156,6 +156,13 @@ final class JournalTopic {
                         .isEmpty())
                 .last()
                 .get();
+    }
+
+    /** From the metadata, because a read of configs holds a request handler while ZooKeeper is down. */
+    private boolean exists(AdminCalls calls) {
+        Reply<Boolean> found =
+                calls.topics().describe(List.of(topic), any -> true).only();
+        return !found.error().map(AdminErrors::classify).equals(Optional.of(AdminErrors.Kind.NOT_FOUND)) && found.get();
     }
 
     /** What is forgotten is so at once, not only when the topic has been compacted. */

@@ -45,6 +45,7 @@ public final class KafkaCanary implements Canary {
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private Optional<Producer<String, String>> producer = Optional.empty();
     private Optional<Consumer<String, String>> consumer = Optional.empty();
+    private Optional<Admin> admin = Optional.empty();
     private int partitionCount;
     private int round;
 
@@ -56,17 +57,31 @@ public final class KafkaCanary implements Canary {
     /** While the controller changes, brokers in a migration speak of an unexpected error of the server (seen on 3.9.2). */
     @Override
     public List<String> createTopic() {
-        try (Admin admin = ClientSettings.of(clientConfig).admin("canary", PATIENCE)) {
-            partitionCount = describeOrCreate(new AdminCalls(admin, PATIENCE));
+        boolean unanswered = false;
+        try {
+            Admin client = admin.orElseGet(() -> ClientSettings.of(clientConfig).admin("canary", PATIENCE));
+            admin = Optional.of(client);
+            partitionCount = describeOrCreate(new AdminCalls(client, PATIENCE));
             return List.of();
         } catch (KafkaException e) {
+            unanswered = AdminErrors.classify(e) == AdminErrors.Kind.OUTCOME_UNKNOWN;
             if (AdminErrors.isTransient(e)
                     || AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE
                     || AdminErrors.isUnknownServerError(e)) {
                 return List.of("Kafka could not create " + topic + " yet: " + AdminErrors.reason(e));
             }
             throw e;
+        } finally {
+            // While ZooKeeper is down, each new client would hold more request handlers.
+            if (!unanswered) {
+                closeAdmin();
+            }
         }
+    }
+
+    private void closeAdmin() {
+        admin.ifPresent(one -> one.close(Duration.ZERO));
+        admin = Optional.empty();
     }
 
     /** Returns the partition count. Reads before it writes, so it can be repeated after any error. */
@@ -175,6 +190,7 @@ public final class KafkaCanary implements Canary {
 
     @Override
     public void close() {
+        closeAdmin();
         try {
             producer.ifPresent(one -> one.close(Duration.ofSeconds(5)));
         } finally {

@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.quorate.Quorate;
+import io.quorate.health.monitor.HealthMonitor;
+import io.quorate.health.monitor.HealthMonitorBuilder;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.WriteMode;
+import io.quorate.internal.poll.Poller;
+import io.quorate.reassignment.execute.ReassignmentExecution;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.testkit.cluster.Layout;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.TestClusterBuilder;
+import io.quorate.testkit.cluster.Timeouts;
+import io.quorate.testkit.link.Link;
+import io.quorate.time.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Kafka rides out an outage of ZooKeeper, unless requests hold all its handlers. The brokers' thread dumps count those. */
+@Tag("full")
+class ZooKeeperOutageIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration CALL = Duration.ofSeconds(6);
+
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void thirtyMonitorsAMoveAndAProducerOutlastFiveMinutes() throws Exception {
+        try (TestCluster cluster = brokers("2.8.2", 2).start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            var producer = producer(cluster, Map.of(0, List.of(1, 2), 1, List.of(2, 1)));
+            create(cluster, new NewTopic("archive", Map.of(0, List.of(1))));
+            for (int i = 0; i < 120; i++) {
+                producer.send(new ProducerRecord<>("archive", "x".repeat(500_000)))
+                        .get();
+            }
+            List<HealthMonitor> monitors = start(cluster, 30, monitor(cluster).spareZooKeeper());
+            awaitConfigs(monitors);
+            Reassignments moves = Reassignments.of(quorate).throttle(DataRate.ofMegabytesPerSecond(1));
+            try (ReassignmentExecution move =
+                    moves.start(moves.plan(ReassignmentGoal.moveTopics(Set.of("archive"), 2)))) {
+                await(() -> !cluster.admin()
+                        .listPartitionReassignments()
+                        .reassignments()
+                        .get()
+                        .isEmpty());
+
+                cluster.kill(Link.ZOOKEEPER);
+                write(producer, Duration.ofMinutes(5));
+                assertThat(held(cluster, 1)).isLessThanOrEqualTo(2);
+                assertThat(held(cluster, 2)).isLessThanOrEqualTo(2);
+
+                cluster.start(Link.ZOOKEEPER);
+                var result = move.await(PATIENCE);
+                assertThat(result.isSuccess()).as(result.describe()).isTrue();
+            }
+            awaitConfigs(monitors);
+            write(producer, Duration.ofSeconds(1));
+            assertThat(held(cluster, 1) + held(cluster, 2)).isZero();
+        }
+    }
+
+    @Test
+    void monitorsThatStartInTheOutageHoldNoMoreWhenTheBrokerClosesIdleConnections() throws Exception {
+        try (TestCluster cluster =
+                brokers("3.9.2", 1).property("connections.max.idle.ms", "12000").start()) {
+            var producer = producer(cluster, Map.of(0, List.of(1)));
+            cluster.kill(Link.ZOOKEEPER);
+            Duration often = Duration.ofSeconds(2);
+            var monitors = start(
+                    cluster,
+                    3,
+                    monitor(cluster).callTimeout(CALL).pollInterval(often).configInterval(often));
+            write(producer, Duration.ofSeconds(30));
+            assertThat(held(cluster, 1)).isBetween(3L, 6L);
+
+            cluster.start(Link.ZOOKEEPER);
+            create(cluster, new NewTopic("remedy", 1, (short) 1));
+            awaitConfigs(monitors);
+        }
+    }
+
+    @Test
+    void everyKindOfRequestHoldsAtMostTwoHandlersAndNamesZooKeeper() throws Exception {
+        try (TestCluster cluster = brokers("3.9.2", 1)
+                .property("num.io.threads", "48")
+                .property("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer")
+                .property("super.users", "User:ANONYMOUS")
+                .start()) {
+            create(cluster, new NewTopic("old", 1, (short) 1));
+            var producer = producer(cluster, Map.of(0, List.of(1)));
+            AdminCalls shared = connect(cluster);
+            read(shared);
+            List<AdminCalls> clients = new ArrayList<>(List.of(shared));
+            List<Runnable> callers = new ArrayList<>();
+            for (Consumer<AdminCalls> request : requests()) {
+                AdminCalls own = connect(cluster);
+                clients.add(own);
+                callers.add(() -> request.accept(own));
+                callers.add(() -> request.accept(shared));
+            }
+
+            cluster.kill(Link.ZOOKEEPER);
+            assertThat(failures(callers)).allMatch(TimeoutException.class::isInstance);
+            for (int i = 0; i < 3; i++) {
+                assertThat(failures(callers))
+                        .allSatisfy(error -> assertThat(error).hasMessageContaining("ZooKeeper is probably down"));
+            }
+            assertThat(held(cluster, 1)).isEqualTo(2L * clients.size());
+            write(producer, Duration.ofSeconds(1));
+
+            cluster.start(Link.ZOOKEEPER);
+            await(() -> clients.stream().allMatch(calls -> catchThrowable(() -> read(calls)) == null));
+        }
+    }
+
+    @Test
+    void readsGetPastABrokerThatHasJustFrozen() throws Exception {
+        try (TestCluster cluster = brokers("2.8.2", 2).start()) {
+            write(producer(cluster, Map.of(0, List.of(1, 2), 1, List.of(2, 1))), Duration.ofSeconds(1));
+            List<Runnable> callers = new ArrayList<>();
+            for (int i = 0; i < 9; i++) {
+                AdminCalls calls = connect(cluster);
+                assertThat(calls.configs()
+                                .describeBrokersWithSynonyms(List.of(1, 2))
+                                .all())
+                        .hasSize(2);
+                read(calls);
+                callers.add(() -> read(calls));
+            }
+            cluster.pause(2);
+            assertThat(failures(callers)).containsOnlyNulls();
+            cluster.resume(2);
+        }
+    }
+
+    private static List<Consumer<AdminCalls>> requests() {
+        var acls = List.of(new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "other", PatternType.LITERAL),
+                new AccessControlEntry("User:ann", "*", AclOperation.READ, AclPermissionType.ALLOW)));
+        var quota = Map.of(
+                new ClientQuotaEntity(Map.of("user", "ann")),
+                List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6)));
+        var user = new UserScramCredentialUpsertion(
+                "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "secret");
+        return List.of(
+                ZooKeeperOutageIT::read,
+                calls -> calls.access().quotas().get(),
+                calls -> calls.access().scramUsers().get(),
+                calls -> calls.access().alterScram(user),
+                calls -> AdminErrors.throwFirst(calls.access().alterQuotas(quota, WriteMode.APPLY)),
+                calls -> AdminErrors.throwFirst(calls.access().createAcls(acls)),
+                calls -> AdminErrors.throwFirst(calls.access().deleteAcls(acls)),
+                calls -> set(calls, ConfigCalls.topic("orders"), "retention.ms"),
+                calls -> set(calls, ConfigCalls.broker(1), "leader.replication.throttled.rate"),
+                calls -> AdminErrors.throwFirst(
+                        calls.topics().create(List.of(new NewTopic("new", 1, (short) 1)), WriteMode.APPLY)),
+                calls -> AdminErrors.throwFirst(
+                        calls.topics().addPartitions(Map.of("orders", NewPartitions.increaseTo(2)), WriteMode.APPLY)),
+                calls -> calls.topics().delete("old", Uuid.ZERO_UUID));
+    }
+
+    private static void read(AdminCalls calls) {
+        calls.configs().describe(ConfigCalls.topic("orders")).get();
+    }
+
+    private static void set(AdminCalls calls, ConfigResource resource, String key) {
+        AdminErrors.throwFirst(calls.configs()
+                .alter(
+                        Map.of(resource, ConfigCalls.operations(Map.of(key, Optional.of("99999999")))),
+                        WriteMode.APPLY));
+    }
+
+    /** Runs all at once. A success is null. */
+    private static List<Throwable> failures(List<Runnable> callers) {
+        var running = callers.stream()
+                .map(caller -> CompletableFuture.supplyAsync(
+                        () -> catchThrowable(caller::run), task -> new Thread(task).start()))
+                .toList();
+        return running.stream().map(CompletableFuture::join).toList();
+    }
+
+    private static TestClusterBuilder brokers(String release, int count) {
+        return TestCluster.builder()
+                .version(release)
+                .layout(Layout.ZOOKEEPER)
+                .nodes(count)
+                .timeouts(Timeouts.KAFKA_DEFAULTS)
+                .property("num.io.threads", "8")
+                .property("min.insync.replicas", "1")
+                .startTimeout(Duration.ofMinutes(4));
+    }
+
+    private static AdminCalls connect(TestCluster cluster) {
+        Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
+        settings.put("default.api.timeout.ms", (int) CALL.toMillis());
+        Quorate quorate = Quorate.connect(settings);
+        cluster.closeFirst(quorate);
+        return new AdminCalls(quorate.admin(), quorate.callTimeout());
+    }
+
+    /** With the intervals and the scope of the starter's monitor. */
+    private static HealthMonitorBuilder monitor(TestCluster cluster) {
+        return HealthMonitor.builder(cluster.clientConfig())
+                .callTimeout(Duration.ofSeconds(10))
+                .pollInterval(Duration.ofSeconds(30))
+                .configInterval(Duration.ofSeconds(30))
+                .topics(Set.of("orders"))
+                .withoutGroups()
+                .readyWhile(health -> true);
+    }
+
+    private static List<HealthMonitor> start(TestCluster cluster, int count, HealthMonitorBuilder builder) {
+        List<HealthMonitor> monitors =
+                Stream.generate(builder::start).limit(count).toList();
+        monitors.forEach(cluster::closeFirst);
+        return monitors;
+    }
+
+    /** Waits until each has the topic's configs in a poll that is at most ten seconds older than this call. */
+    private static void awaitConfigs(List<HealthMonitor> monitors) throws Exception {
+        Instant since = Instant.now().minusSeconds(10);
+        await(() -> monitors.stream().allMatch(monitor -> monitor.latest()
+                .filter(poll -> poll.takenAt().isAfter(since))
+                .flatMap(poll -> poll.state())
+                .filter(state -> state.topicConfigs().orElse(Map.of()).containsKey("orders"))
+                .isPresent()));
+    }
+
+    private static void create(TestCluster cluster, NewTopic topic) throws Exception {
+        cluster.admin().createTopics(List.of(topic)).all().get();
+    }
+
+    private static KafkaProducer<String, String> producer(TestCluster cluster, Map<Integer, List<Integer>> replicas)
+            throws Exception {
+        create(cluster, new NewTopic("orders", replicas));
+        var producer = new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer());
+        cluster.closeFirst(() -> producer.close(Duration.ZERO));
+        producer.send(new ProducerRecord<>("orders", "first")).get();
+        return producer;
+    }
+
+    /** Writes to each partition twice a second, and fails at the first record that is not acknowledged. */
+    private static void write(KafkaProducer<String, String> producer, Duration duration) {
+        var unused = poll(duration, () -> {
+            for (var partition : producer.partitionsFor("orders")) {
+                producer.send(new ProducerRecord<>("orders", partition.partition(), "", "a book"))
+                        .get(15, TimeUnit.SECONDS);
+            }
+            return false;
+        });
+    }
+
+    private static void await(Callable<Boolean> condition) {
+        assertThat(poll(PATIENCE, condition)).isTrue();
+    }
+
+    private static boolean poll(Duration limit, Callable<Boolean> condition) {
+        return Poller.every(Duration.ofMillis(500), Time.system())
+                .timeout(limit)
+                .until(
+                        "the cluster",
+                        () -> {
+                            try {
+                                return condition.call();
+                            } catch (Exception e) {
+                                throw new AssertionError(e);
+                            }
+                        },
+                        met -> met)
+                .isMet();
+    }
+
+    /** A write of ACLs may wait for the lock of another that waits for ZooKeeper. */
+    private static long held(TestCluster cluster, int broker) throws Exception {
+        String jstack =
+                Path.of(System.getProperty("java.home"), "bin", "jstack").toString();
+        Process dump = new ProcessBuilder(
+                        jstack, String.valueOf(cluster.node(broker).pid().getAsLong()))
+                .start();
+        String threads = new String(dump.getInputStream().readAllBytes(), UTF_8);
+        assertThat(threads).contains("request-handler");
+        long held = Arrays.stream(threads.split("\n\n"))
+                .filter(thread -> thread.contains("request-handler"))
+                .filter(thread ->
+                        Stream.of("ZooKeeperClient", "createAcls", "deleteAcls").anyMatch(thread::contains))
+                .count();
+        System.out.println("handlers of broker " + broker + " that wait for ZooKeeper: " + held);
+        return held;
+    }
+}
