@@ -111,7 +111,8 @@ public sealed interface SightFinding extends HealthFinding {
                     "DENIED: grant DESCRIBE and DESCRIBE_CONFIGS on the cluster and the topics; for transactions,"
                             + " also READ on the topics and DESCRIBE on the transactional ids. To check only the topics that"
                             + " this principal may describe, use visibleTopicsOnly() in the HealthPolicy.";
-                case UNREACHABLE -> "UNREACHABLE: check the broker that did not respond.";
+                case UNREACHABLE ->
+                    "UNREACHABLE: check the broker that did not respond, or ZooKeeper if the cause names it.";
                 case NOT_ASKED ->
                     "NOT_ASKED: observe that section, or exclude it with ignoring(...) in the HealthPolicy (except brokers and topics).";
                 case UNSUPPORTED, VANISHED, FAILED -> "Check again. If the error stays, read the broker's log.";

@@ -89,10 +89,7 @@ final class ZooKeeperGuard {
                 return true;
             }
             if (!probe.allowsRequest()) {
-                if (probe.isOverdue()) {
-                    keys.forEach(this::expire);
-                }
-                return open().isEmpty();
+                return false;
             }
             Duration limit = due.cap(connection.requestTimeout());
             boolean ended = Background.endsWithin(send(keys, limit), limit.plus(connection.requestTimeout()));

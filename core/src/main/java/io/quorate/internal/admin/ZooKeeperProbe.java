@@ -41,7 +41,7 @@ final class ZooKeeperProbe {
     private volatile @Nullable Request preferred;
     private volatile @Nullable Request suspected;
     /** Set while a request of the probe has no response. */
-    private volatile @Nullable Deadline due;
+    private volatile boolean unanswered;
 
     private volatile boolean wanted;
     private volatile boolean closed;
@@ -79,15 +79,9 @@ final class ZooKeeperProbe {
         return request == null;
     }
 
-    /** Whether a whole call timeout has passed without a response, so that callers need not wait for theirs. */
-    boolean isOverdue() {
-        Deadline limit = due;
-        return limit != null && limit.hasPassed();
-    }
-
     /** Names ZooKeeper in a timeout, if a broker that responds to other requests has left the probe's unanswered. */
     Optional<KafkaException> explain(KafkaException error) {
-        if (due == null || !(error instanceof TimeoutException)) {
+        if (!unanswered || !(error instanceof TimeoutException)) {
             return Optional.empty();
         }
         return Optional.of(new TimeoutException(
@@ -103,7 +97,7 @@ final class ZooKeeperProbe {
         try {
             if (responds(connection.calls(), request)) {
                 holding.clear();
-                due = null;
+                unanswered = false;
                 suspected = null;
                 return true;
             }
@@ -115,7 +109,7 @@ final class ZooKeeperProbe {
             closeClient();
         }
         if (holding.isEmpty()) {
-            due = null;
+            unanswered = false;
         }
         Poller.pause(Time.system(), holding.isEmpty() ? PAUSE : HELD, "ZooKeeper");
         return false;
@@ -141,9 +135,7 @@ final class ZooKeeperProbe {
             return false;
         }
         Request read = preferred;
-        if (due == null) {
-            due = Deadline.after(calls.callTimeout());
-        }
+        unanswered = true;
         CompletableFuture<?> sent = (read == null ? request : read)
                 .apply(patient)
                 .toCompletionStage()
