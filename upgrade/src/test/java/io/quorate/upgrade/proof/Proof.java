@@ -62,11 +62,12 @@ final class Proof implements AutoCloseable {
         return of(cluster, new TestClusterLifecycle(cluster), cluster.clientConfig());
     }
 
-    /** With clients of this principal. */
+    /** With clients of this principal. Two nodes get RF 2 and min ISR 1. */
     static Proof of(TestCluster cluster, BrokerLifecycle lifecycle, Map<String, Object> client) throws Exception {
+        int replicas = Math.min(3, cluster.nodes().size());
         cluster.admin()
-                .createTopics(
-                        List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2"))))
+                .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) replicas)
+                        .configs(Map.of("min.insync.replicas", String.valueOf(replicas - 1)))))
                 .all()
                 .get(1, TimeUnit.MINUTES);
         awaitWhole(cluster);
@@ -121,7 +122,7 @@ final class Proof implements AutoCloseable {
                 .listener(this::heard);
     }
 
-    private void heard(UpgradeEvent event) {
+    void heard(UpgradeEvent event) {
         events.add(event.at() + " " + event.describe());
         if (Boolean.getBoolean("quorate.proof.events")) {
             System.out.println(event.at() + " " + event.describe());

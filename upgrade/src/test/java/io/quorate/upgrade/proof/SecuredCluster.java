@@ -78,10 +78,17 @@ final class SecuredCluster {
         String password = Objects.requireNonNull(cluster.properties(1).get("ssl.keystore.password"));
         change(admin, "", "log.cleaner.backoff.ms", "16000");
         change(admin, "", "log.roll.ms", "18000000");
-        for (int broker = 1; broker <= 3; broker++) {
-            change(admin, String.valueOf(broker), listener + ".ssl.keystore.password", password);
+        for (String broker : brokers(cluster)) {
+            change(admin, broker, listener + ".ssl.keystore.password", password);
         }
         return new SecuredCluster(cluster);
+    }
+
+    private static List<String> brokers(TestCluster cluster) {
+        return cluster.nodes().stream()
+                .filter(node -> node.clientEndpoint().isPresent())
+                .map(node -> String.valueOf(node.nodeId()))
+                .toList();
     }
 
     private static void allow(
@@ -123,7 +130,7 @@ final class SecuredCluster {
                 .names()
                 .get()
                 .forEach(name -> resources.add(new ConfigResource(ConfigResource.Type.TOPIC, name)));
-        List.of("1", "2", "3").forEach(id -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, id)));
+        brokers(cluster).forEach(id -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, id)));
         admin.describeConfigs(resources)
                 .all()
                 .get()

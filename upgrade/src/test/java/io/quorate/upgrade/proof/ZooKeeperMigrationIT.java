@@ -4,16 +4,28 @@ package io.quorate.upgrade.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
+import io.quorate.observe.ClientSockets;
+import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.load.WorkloadReport;
+import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
+import io.quorate.upgrade.journal.FileUpgradeJournal;
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
+import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.testcluster.StateZnodes;
+import io.quorate.upgrade.testcluster.TestClusterLifecycle;
+import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +39,92 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** To dual write under load, back, and then to the end. {@link ProvenMigration} goes further, with three controllers. */
+/** Migrations of secured clusters under load. {@link ProvenMigration} goes further, with three controllers. */
 @Tag("full")
 class ZooKeeperMigrationIT {
     private static final TopicPartition AHEAD = new TopicPartition("made-by-the-quorum", 0);
+
+    private static final RestartPolicy ONE_CONTROLLER =
+            new RestartPolicy(RestartPolicy.DEFAULT.level(), 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of());
+
+    @Test
+    void takesAClusterWithAPastToKafka4WithTheGuidesRequestAndThePlansRemedies() throws Exception {
+        try (TestCluster cluster = AgedCluster.start();
+                Quorate quorate = Quorate.builder(cluster.admin())
+                        .callTimeout(Duration.ofSeconds(30))
+                        .build()) {
+            Map<String, Object> alice = cluster.principal(SecuredCluster.ALICE);
+            SecuredCluster secured = SecuredCluster.fill(cluster);
+            AgedCluster aged = new AgedCluster(cluster, alice);
+            aged.addOldRecordsAndThreads();
+            Set<String> kept = secured.kept();
+            aged.addOutsideListener();
+            List<String> records = aged.oldRecords();
+            assertThat(records).hasSize(20);
+            try (Proof proof = Proof.of(cluster, new TestClusterLifecycle(cluster), alice)) {
+                Upgrades upgrades = Upgrades.of(quorate, proof.lifecycle(), FileUpgradeJournal.in(proof.journal()))
+                        .sockets(ClientSockets.of(cluster.clientConfig()))
+                        .canarySoak(Duration.ZERO)
+                        .gateTimeout(Duration.ofMinutes(2))
+                        .nodeTimeout(Duration.ofMinutes(2))
+                        .listener(proof::heard);
+                upgrade(proof, upgrades, "3.9.2");
+
+                MigrationRequest.Builder request = aged.requestOfTheGuide()
+                        .override(PreflightCheck.QUORUM, "one controller")
+                        .policy(ONE_CONTROLLER);
+                followRemedies(proof, upgrades, aged, request);
+                ZooKeeperMigration migration = aged.migration(upgrades, request.build());
+                MigrationPlan plan = migration.plan();
+                proof.end(migration.start(plan), Outcome.ROLLED);
+                proof.end(migration.finalizeMigration(plan), Outcome.FINISHED);
+                assertThat(aged.oldRecords()).isEqualTo(records);
+
+                upgrade(proof, upgrades, "4.4.0");
+                proof.assertUpgraded("4.4.0");
+                assertThat(aged.oldRecords()).isEqualTo(records);
+                secured.assertKeeps(kept);
+                assertThat(plan.preflight().findings())
+                        .filteredOn(finding -> finding.check() == PreflightCheck.CONFIGS)
+                        .allMatch(finding -> finding.severity() == PreflightFinding.Severity.PASSED);
+            }
+        }
+    }
+
+    private static void upgrade(Proof proof, Upgrades upgrades, String release) {
+        UpgradePlan plan = upgrades.plan(UpgradeRequest.to(KafkaVersion.of(release))
+                .policy(ONE_CONTROLLER)
+                .build());
+        proof.end(upgrades.start(plan), Outcome.ROLLED);
+        proof.end(upgrades.finalizeUpgrade(plan), Outcome.FINISHED);
+    }
+
+    private static void followRemedies(
+            Proof proof, Upgrades upgrades, AgedCluster aged, MigrationRequest.Builder request) throws Exception {
+        MigrationPlan refused = aged.migration(upgrades, request.build()).plan();
+        assertThat(refused.preflight().blocking().toString())
+                .contains("Topics: audit", "KAFKA-18403", "set broker.id=1001 and broker.id.generation.enable=false");
+        assertThat(refused.describe())
+                .contains(
+                        "put num.replica.fetchers=4 into the file of each",
+                        "put num.io.threads=16 into the file of that")
+                .contains(aged.listener(1).keySet());
+
+        request.brokerSetting("num.replica.fetchers", "4");
+        UpgradeRequest.Builder restart = UpgradeRequest.restart();
+        for (int node : AgedCluster.BROKERS) {
+            Map<String, String> file = new HashMap<>(aged.listener(node));
+            file.putAll(
+                    node == 1
+                            ? Map.of("num.io.threads", "16")
+                            : Map.of("broker.id", "1001", "broker.id.generation.enable", "false"));
+            restart.change(node, ConfigChange.of(file, Set.of()));
+        }
+        proof.end(upgrades.start(upgrades.plan(restart.build())), Outcome.FINISHED);
+        for (int node : AgedCluster.BROKERS) {
+            aged.deleteDynamicListener(node);
+        }
+    }
 
     @Test
     void rollsBackAndThenFinalizesWithoutLosingARecord() throws Exception {

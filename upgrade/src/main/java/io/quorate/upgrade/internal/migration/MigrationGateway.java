@@ -6,11 +6,15 @@ import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +57,16 @@ final class MigrationGateway implements ClusterGateway {
     @Override
     public Observed<List<String>> ignoredDefaults(int brokerId) {
         return brokers.ignoredDefaults(brokerId);
+    }
+
+    @Override
+    public Observed<Map<Integer, BrokerSettings>> brokerSettings() {
+        return brokers.brokerSettings();
+    }
+
+    @Override
+    public Map<String, Instant> oldestRecords(Collection<Topic> topics) {
+        return brokers.oldestRecords(topics);
     }
 
     @Override

@@ -74,9 +74,7 @@ public interface ClusterGateway {
     Observed<List<String>> ignoredDefaults(int brokerId);
 
     /** The time of each topic's oldest record. Omits empty topics; one that cannot be read counts as oldest. */
-    default Map<String, Instant> oldestRecords(Collection<Topic> topics) {
-        throw new UnsupportedOperationException("A migration reads no records");
-    }
+    Map<String, Instant> oldestRecords(Collection<Topic> topics);
 
     default void changePin(PinChange pin) {
         throw new UnsupportedOperationException("A migration changes no pin");

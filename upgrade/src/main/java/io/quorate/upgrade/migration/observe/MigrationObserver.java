@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.observe;
 
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -17,13 +19,16 @@ import io.quorate.upgrade.migration.plan.WayToKafka4;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.observe.UpgradeObserver;
+import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
@@ -87,11 +92,19 @@ public final class MigrationObserver {
         if (settings.assumeVisible) {
             observer.assumeAllTopicsVisible();
         }
-        UpgradeSurvey cluster = observer.build().observe();
+        UpgradeSurvey observed =
+                observer.build().observe(UpgradeRequest.restart().build());
+        Map<Integer, NodeSettings> files = new TreeMap<>();
+        Map<Integer, Map<String, List<ConfigValue>>> bySource = new TreeMap<>(observed.brokerSettings());
+        new SettingsReader(settings.admin, settings.callTimeout)
+                .read(observed.state().onlineBrokers(), config -> config)
+                .orElse(Map.of())
+                .forEach((node, config) -> {
+                    files.put(node, SettingsReader.settings(config));
+                    bySource.put(node, ConfigCalls.bySource(config));
+                });
+        UpgradeSurvey cluster = observed.toBuilder().brokerSettings(bySource).build();
         Set<Integer> brokers = MigrationSurvey.brokerIds(cluster.state());
-        Map<Integer, NodeSettings> files = new SettingsReader(settings.admin, settings.callTimeout)
-                .read(cluster.state().onlineBrokers())
-                .orElse(Map.of());
         MigrationSurvey survey = new MigrationSurvey(cluster, signs(brokers), files, obstacle(), note());
         if (survey.obstacle().isPresent() || survey.signs().phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
             return survey;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -29,20 +30,24 @@ final class SettingsReader {
     }
 
     Observed<Map<Integer, NodeSettings>> read(Set<Integer> brokers) {
+        return read(brokers, SettingsReader::settings);
+    }
+
+    <T> Observed<Map<Integer, T>> read(Set<Integer> brokers, Function<Config, T> convert) {
         // One request each: one that does not answer does not hold up the others.
         Map<Integer, Reply<Config>> replies = new TreeMap<>();
         brokers.forEach(node -> replies.put(node, calls.configs().describeWithSynonyms(ConfigCalls.broker(node))));
-        Map<Integer, NodeSettings> found = new TreeMap<>();
+        Map<Integer, T> found = new TreeMap<>();
         List<Gap> gaps = new ArrayList<>();
         replies.forEach((node, reply) -> {
             Observed<Config> config = reply.observed("configs of broker " + node);
-            config.value().ifPresent(value -> found.put(node, settings(value)));
+            config.value().ifPresent(value -> found.put(node, convert.apply(value)));
             gaps.addAll(config.gaps());
         });
         return Observed.of(found, gaps);
     }
 
-    private static NodeSettings settings(Config config) {
+    static NodeSettings settings(Config config) {
         Map<String, String> values = new HashMap<>();
         Set<String> inFile = new HashSet<>();
         for (ConfigEntry entry : config.entries()) {

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.ConfigValue.Source;
+import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
 import io.quorate.upgrade.plan.Preflight;
@@ -11,6 +15,7 @@ import io.quorate.upgrade.plan.PreflightFinding.Severity;
 import io.quorate.upgrade.plan.PreflightReport;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.KraftStart;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -18,6 +23,7 @@ import io.quorate.upgrade.version.ReleaseTable;
 import io.quorate.upgrade.version.UpgradePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -45,6 +51,7 @@ final class MigrationPreflight {
     static PreflightReport check(MigrationSurvey survey, MigrationRequest request) {
         MigrationPreflight checks = new MigrationPreflight(survey, request);
         checks.restart();
+        checks.kraftStart();
         checks.releases();
         checks.migration();
         checks.listeners();
@@ -75,6 +82,23 @@ final class MigrationPreflight {
                 .stream()
                 .filter(finding -> !OURS.contains(finding.check()))
                 .forEach(found::add);
+    }
+
+    /** Only a broker that has yet to enter migration mode gets the request's settings. */
+    private void kraftStart() {
+        Map<String, String> added = new TreeMap<>(request.brokerSettings());
+        added.put("controller.listener.names", request.listener());
+        Map<String, Optional<ConfigValue>> edits = new TreeMap<>();
+        added.forEach((key, value) -> edits.put(key, Optional.of(new ConfigValue(value, Source.STATIC_BROKER))));
+        Set<Integer> entering = survey.signs().in(BrokerMode.ZOOKEEPER);
+        Map<Integer, BrokerSettings> brokers = new TreeMap<>();
+        survey.cluster()
+                .brokerSettings()
+                .forEach((node, values) -> brokers.put(
+                        node,
+                        new BrokerSettings(values)
+                                .with(Source.STATIC_BROKER, entering.contains(node) ? edits : Map.of())));
+        found.addAll(new KraftStart(brokers, request.overrides()).findings(survey::cluster));
     }
 
     private void releases() {
@@ -165,7 +189,8 @@ final class MigrationPreflight {
     private void broker(int node, NodeSettings settings) {
         List<String> bad = new ArrayList<>();
         if (!settings.inFile().contains("broker.id") && !settings.inFile().contains("node.id")) {
-            bad.add("broker " + node + " has a generated id: set broker.id=" + node + " in its file");
+            bad.add("broker " + node + " has a generated id: set broker.id=" + node
+                    + " and broker.id.generation.enable=false in its file");
         } else if (node > 1000
                 && !settings.value("broker.id.generation.enable").orElse("true").equals("false")) {
             bad.add("broker " + node + " has an id above 1000: set broker.id.generation.enable=false");

@@ -39,6 +39,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class MigrationPlanTest {
     private static final Map<Integer, Endpoint> CONTROLLERS =
@@ -47,6 +50,8 @@ class MigrationPlanTest {
     private final Map<Integer, Map<String, String>> files = new TreeMap<>();
     private final List<Integer> replicas = new ArrayList<>(List.of(1, 2, 3));
     private final MigrationRequest.Builder request = MigrationRequest.to(CONTROLLERS);
+    private final Map<String, ConfigValue> dynamic = new HashMap<>();
+    private Instant oldestRecord = Instant.parse("2026-11-11T08:00:00Z");
     private String release = "3.9.2";
     private Optional<String> obstacle = Optional.empty();
     private Optional<String> note = Optional.empty();
@@ -122,8 +127,60 @@ class MigrationPlanTest {
         file(2).put("inter.broker.protocol.version", "3.6-IV2");
 
         assertThat(blocking())
-                .contains("broker 1 has a generated id: set broker.id=1")
+                .contains("broker 1 has a generated id: set broker.id=1 and broker.id.generation.enable=false")
                 .contains("broker 2 uses inter.broker.protocol.version=3.6-IV2");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DYNAMIC_BROKER", "DYNAMIC_CLUSTER_DEFAULT"})
+    void refusesAThreadCountThatCostsRecordsWithKraft(ConfigValue.Source level) {
+        doubleTwice(level);
+        assertThat(blocking()).contains("DATA_LOSS", "Topics: t");
+        assertThat(plan().describe()).contains("put num.replica.fetchers=4");
+
+        request.brokerSetting("num.replica.fetchers", "4");
+        assertThat(plan().describe()).contains("Preflight: passed").doesNotContain("KAFKA-20890");
+        mode = MIGRATION; // too late for the request's settings
+        assertThat(blocking()).contains("DATA_LOSS");
+        files.values().forEach(file -> file.put("process.roles", "broker"));
+        assertThat(plan().describe()).doesNotContain("KAFKA-20890");
+    }
+
+    @Test
+    void onlyWarnsOfAThreadCountWithoutAVictimOrWithConsent() {
+        doubleTwice(ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT);
+        oldestRecord = Instant.parse("2026-11-20T08:00:00Z");
+        assertThat(plan().describe()).contains("Preflight: passed", "KAFKA-20890");
+
+        oldestRecord = Instant.parse("2026-11-11T08:00:00Z");
+        request.override(PreflightCheck.DATA_LOSS, "agreed");
+        assertThat(plan().isExecutable()).isTrue();
+    }
+
+    private void doubleTwice(ConfigValue.Source level) {
+        files.values().forEach(file -> file.putAll(Map.of("num.replica.fetchers", "1", "log.retention.hours", "168")));
+        dynamic.put("num.replica.fetchers", new ConfigValue("4", level));
+        dynamic.put("log.retention.ms", new ConfigValue("2592000000", level));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            advertised.listeners           | A://h:1,B://other:2     | b://h:2, A://h:1                 | false
+            listeners                      | A://h:1,B://h:2,C://h:3 | A://h:1,B://h:2                  | false
+            listener.security.protocol.map | A:SSL,B:SSL             | A:SSL,B:SSL,CONTROLLER:PLAINTEXT | false
+            listener.name.b.ssl.client.auth | required               | none                             | true
+            """)
+    void namesDynamicListenerConfigsThatKraftIgnores(
+            String key, String ignored, String harmless, boolean isExecutable) {
+        files.values().forEach(file -> file.putAll(Map.of("listeners", "A://h:1,B://h:2", "ssl.client.auth", "none")));
+        String stock = plan().describe();
+
+        dynamic.put(key, new ConfigValue(ignored, ConfigValue.Source.DYNAMIC_BROKER));
+        assertThat(plan().describe()).contains(key);
+        assertThat(plan().isExecutable()).isEqualTo(isExecutable);
+
+        dynamic.put(key, new ConfigValue(harmless, ConfigValue.Source.DYNAMIC_BROKER));
+        assertThat(plan().describe()).isEqualTo(stock);
     }
 
     @Test
@@ -300,7 +357,13 @@ class MigrationPlanTest {
         Map<Integer, DetectedVersion> versions = new HashMap<>();
         Map<Integer, NodeSettings> settings = new HashMap<>();
         Map<Integer, BrokerMode> modes = new HashMap<>();
+        Map<Integer, Map<String, List<ConfigValue>>> bySource = new HashMap<>();
         files.forEach((node, file) -> {
+            Map<String, List<ConfigValue>> values = new HashMap<>();
+            dynamic.forEach((key, value) -> values.put(key, new ArrayList<>(List.of(value))));
+            file.forEach((key, value) -> values.computeIfAbsent(key, any -> new ArrayList<>())
+                    .add(new ConfigValue(value, ConfigValue.Source.STATIC_BROKER)));
+            bySource.put(node, values);
             brokers.add(new Broker(node, new Endpoint("b" + node, 9092), null, false));
             versions.put(node, DetectedVersion.ofExact(node, KafkaVersion.of(release), "the test says so"));
             settings.put(node, new NodeSettings(file, new HashSet<>(file.keySet())));
@@ -326,6 +389,8 @@ class MigrationPlanTest {
         return new MigrationSurvey(
                 UpgradeSurvey.builder(state, Era.ZOOKEEPER)
                         .versions(versions)
+                        .brokerSettings(bySource)
+                        .oldestRecords(Observed.present(Map.of("t", oldestRecord)))
                         .groups(Observed.present(Set.of()))
                         .build(),
                 signs(modes),
