@@ -38,6 +38,9 @@ import org.apache.kafka.common.config.types.Password;
  * Rehearses a {@link ZooKeeperMigration} on a {@link TestCluster} whose brokers run Kafka 3.9 with ZooKeeper. This class supplies the
  * {@link MigrationRequest}, controllers that run Kafka 3.9.2, an admin client for those controllers, and the ZooKeeper shell.
  *
+ * <p>On a secured cluster, the request includes the logins, key stores and authorizer settings. {@link MigrationPlan#describe()} lists
+ * their keys, because the request for your real cluster needs them too.
+ *
  * <p>Get the migration from {@link #using(Upgrades)}, and start it with the plan from {@link #plan()}. Create only one instance of this
  * class for each cluster. Not thread-safe.
  */
@@ -93,10 +96,21 @@ public final class TestClusterMigration {
         this.zooKeeper = CommandZooKeeper.of(shell(cluster).toArray(String[]::new));
     }
 
-    /** The testkit gives placed controllers these settings anyway, but the plan cannot know that. */
+    /** The testkit gives the nodes these settings anyway. They are in the request so that the plan checks and lists them. */
     private void secure(MigrationRequest.Builder wanted) {
         Map<String, String> broker = cluster.properties(brokers.iterator().next());
         wanted.listener("CONTROLLER", (String) cluster.clientConfig().getOrDefault(PROTOCOL, "PLAINTEXT"));
+        cluster.properties(FIRST).forEach((key, value) -> {
+            if (key.matches("(listener\\.name\\..*\\.)?(sasl|ssl)\\..*")) {
+                wanted.controllerSetting(key, value);
+            }
+        });
+        broker.forEach((key, value) -> {
+            if (key.equals("sasl.mechanism.controller.protocol")
+                    || key.equals("listener.name.controller.plain.sasl.jaas.config")) {
+                wanted.brokerSetting(key, value);
+            }
+        });
         if (broker.containsKey(AUTHORIZER)) {
             wanted.controllerSetting(AUTHORIZER, "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         }

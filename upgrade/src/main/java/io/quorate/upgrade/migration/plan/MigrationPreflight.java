@@ -58,7 +58,9 @@ final class MigrationPreflight {
         if (survey.signs().phase().orElse(MigrationPhase.ZOOKEEPER).compareTo(MigrationPhase.COPIED) < 0) {
             checks.brokers();
             checks.controllers();
-            new SecurityChecks(survey.settings(), request).check(checks::failed);
+            SecurityChecks security = new SecurityChecks(survey.settings(), request);
+            security.check(checks::failed);
+            security.warning().ifPresent(checks.found::add);
             checks.inheritedSettings();
         }
         return new PreflightReport(checks.found.stream()

@@ -27,6 +27,10 @@ final class MigrationText {
         if (!inherited.isEmpty()) {
             lines.add("Controller settings copied from the brokers: " + inherited);
         }
+        if (!plan.request().controllerSettings().isEmpty()) {
+            lines.add("Controller settings from the request: "
+                    + new TreeMap<>(plan.request().controllerSettings()).keySet());
+        }
         if (!plan.request().brokerSettings().isEmpty()) {
             lines.add("Broker settings from the request: "
                     + Secrets.hide(plan.request().brokerSettings()));

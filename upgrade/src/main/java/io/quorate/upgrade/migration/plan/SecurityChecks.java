@@ -2,9 +2,11 @@
 package io.quorate.upgrade.migration.plan;
 
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.PreflightFinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -12,6 +14,8 @@ import java.util.TreeSet;
 final class SecurityChecks {
     private static final String AUTHORIZER = "authorizer.class.name";
     static final String ENCODER = "password.encoder.secret";
+    private static final String REMEDY = "Set each of them with MigrationRequest.Builder.controllerSetting."
+            + " Controllers that cannot call the brokers still take over, which causes an outage.";
 
     private final Map<Integer, NodeSettings> brokers;
     private final MigrationRequest request;
@@ -51,6 +55,18 @@ final class SecurityChecks {
                     missing,
                     "Set each of them for the controllers with MigrationRequest.Builder.controllerSetting.");
         }
+        List<String> access = new InterBrokerAccess(brokers, request).certain();
+        if (!access.isEmpty()) {
+            report.failed(PreflightCheck.CONFIGS, access, REMEDY);
+        }
+    }
+
+    /** What the controllers' hosts may supply unseen. */
+    Optional<PreflightFinding> warning() {
+        return Optional.of(new InterBrokerAccess(brokers, request).likely())
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> new PreflightFinding(
+                        PreflightCheck.CONFIGS, PreflightFinding.Severity.WARNING, missing, REMEDY, Optional.empty()));
     }
 
     private boolean isInFiles(String key) {

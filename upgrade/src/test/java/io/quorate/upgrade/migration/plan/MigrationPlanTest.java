@@ -211,6 +211,19 @@ class MigrationPlanTest {
     }
 
     @Test
+    void blocksWithoutTheInterBrokerMechanismAndWarnsWithoutALogin() {
+        file(1).put("listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT");
+        file(1).put("sasl.mechanism.inter.broker.protocol", "PLAIN");
+
+        assertThat(blocking()).contains("sasl.mechanism.inter.broker.protocol");
+        request.controllerSetting("sasl.mechanism.inter.broker.protocol", "PLAIN")
+                .controllerSetting("sasl.enabled.mechanisms", "PLAIN");
+        assertThat(plan().isExecutable()).isTrue();
+        assertThat(plan().describe())
+                .contains("configs WARNING: listener.name.plaintext.plain.sasl.jaas.config", "outage");
+    }
+
+    @Test
     void givesTheControllersTheSettingsThatTheyApplyAfterTheMigration() {
         files.values()
                 .forEach(file -> file.putAll(Map.of(

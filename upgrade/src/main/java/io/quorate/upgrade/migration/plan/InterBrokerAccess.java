@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.migration.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Finds the SASL and TLS settings that the controllers lack to call the brokers on the inter-broker listener. A controller makes its first
+ * such call after it has taken over, so Kafka itself reveals nothing in time.
+ */
+final class InterBrokerAccess {
+    private static final String MECHANISM = "sasl.mechanism.inter.broker.protocol";
+    private static final String ENABLED = "sasl.enabled.mechanisms";
+    private static final String DEFAULT_MECHANISM = "GSSAPI";
+
+    private final List<NodeSettings> brokers;
+    private final Map<String, String> given;
+    private final String listener;
+    private final String prefix;
+    private final List<String> certain = new ArrayList<>();
+    private final List<String> likely = new ArrayList<>();
+
+    InterBrokerAccess(Map<Integer, NodeSettings> brokers, MigrationRequest request) {
+        this.brokers = List.copyOf(new TreeMap<>(brokers).values());
+        this.given = new MigrationSettings(request, brokers)
+                .controller(request.controllers().keySet().iterator().next())
+                .set();
+        this.listener = given.getOrDefault("inter.broker.listener.name", "").strip();
+        this.prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
+        String protocol = ListenerChecks.entry(given.getOrDefault("listener.security.protocol.map", ""), listener)
+                .map(entry -> entry.substring(entry.indexOf(':') + 1))
+                .orElse(listener)
+                .toUpperCase(Locale.ROOT);
+        if (protocol.startsWith("SASL")) {
+            sasl();
+        }
+        if (protocol.endsWith("SSL")) {
+            tls(protocol);
+        }
+    }
+
+    /** The missing settings that only a controller's properties can supply. */
+    List<String> certain() {
+        return certain;
+    }
+
+    /** The missing settings that the JVM may supply unseen, or that may not be needed. */
+    List<String> likely() {
+        return likely;
+    }
+
+    private void sasl() {
+        String ofBrokers = ofBrokers(MECHANISM).orElse(DEFAULT_MECHANISM);
+        String mechanism = given.getOrDefault(MECHANISM, DEFAULT_MECHANISM).strip();
+        if (mechanism.contains("${")) {
+            mechanism = ofBrokers;
+        }
+        boolean isAccepted = includes(ofListener(ENABLED).orElse(ofBrokers), mechanism);
+        List<String> missing = isAccepted && !given.containsKey(MECHANISM) ? likely : certain;
+        if (!mechanism.equals(ofBrokers) && (!isAccepted || !given.containsKey(MECHANISM))) {
+            missing.add(MECHANISM + ": the brokers log in to listener " + listener + " with " + ofBrokers
+                    + ", but the controllers would use " + mechanism);
+            mechanism = ofBrokers;
+        }
+        if (!includes(
+                given.getOrDefault(prefix + ENABLED, given.getOrDefault(ENABLED, DEFAULT_MECHANISM)), mechanism)) {
+            missing.add(prefix + ENABLED + ": must include " + mechanism + ", or the controllers do not start");
+        }
+        String login = prefix + mechanism.toLowerCase(Locale.ROOT) + ".";
+        if (!given.containsKey(login + "sasl.jaas.config")) {
+            likely.add(login + "sasl.jaas.config: the controllers need a login for listener " + listener
+                    + ", unless their JAAS file has one");
+        }
+        String keys = "sasl\\.(login\\.class|(login|client)\\.callback\\.handler\\.class"
+                + (mechanism.equals(DEFAULT_MECHANISM) ? "|kerberos\\.service\\.name" : "")
+                + (mechanism.equals("OAUTHBEARER") ? "|oauthbearer\\.token\\.endpoint\\.url" : "") + ")";
+        likeTheBrokers(login, keys);
+    }
+
+    private void tls(String protocol) {
+        if (isGiven("ssl.engine.factory.class")) {
+            return; // It may get its keys from anywhere.
+        }
+        // With SASL, Kafka ignores ssl.client.auth unless it has the listener's prefix.
+        String clientAuth = (protocol.equals("SSL")
+                        ? ofListener("ssl.client.auth")
+                        : ofBrokers(prefix + "ssl.client.auth"))
+                .orElse("none");
+        if (!clientAuth.equalsIgnoreCase("none") && !isGiven("ssl.keystore.key")) {
+            if (!isGiven("ssl.keystore.location")) {
+                boolean isCertain = clientAuth.equalsIgnoreCase("required") && !isGiven("security.providers");
+                (isCertain ? certain : likely)
+                        .add(prefix + "ssl.keystore.location: listener " + listener + " has ssl.client.auth="
+                                + clientAuth + ", so the controllers need a certificate");
+            }
+            likeTheBrokers(prefix, "ssl\\.(keystore\\.(type|password)|key\\.password)");
+        }
+        if (!isGiven("ssl.truststore.location") && !isGiven("ssl.truststore.certificates")) {
+            likely.add(prefix + "ssl.truststore.location: the controllers need a trust store for listener " + listener
+                    + ", unless their JVM trusts the brokers' certificates");
+            likeTheBrokers(prefix, "ssl\\.truststore\\.(type|password)");
+        }
+        likeTheBrokers(prefix, "ssl\\.(engine\\.factory\\.class|endpoint\\.identification\\.algorithm)");
+    }
+
+    /** Names the matching keys that a broker sets globally, for the listener or under {@code scope}, and that the request lacks. */
+    private void likeTheBrokers(String scope, String pattern) {
+        Set<String> keys = new TreeSet<>();
+        brokers.forEach(broker -> keys.addAll(broker.inFile()));
+        for (String key : keys) {
+            String name = key.replace(scope, "").replace(prefix, "");
+            if (name.matches(pattern) && !isGiven(name) && !given.containsKey(scope + name)) {
+                likely.add(key + ": the brokers use it to call each other");
+            }
+        }
+    }
+
+    private boolean isGiven(String key) {
+        return given.containsKey(prefix + key) || given.containsKey(key);
+    }
+
+    private Optional<String> ofListener(String key) {
+        return ofBrokers(prefix + key).or(() -> ofBrokers(key));
+    }
+
+    private Optional<String> ofBrokers(String key) {
+        return brokers.stream()
+                .flatMap(broker -> broker.value(key).stream())
+                .map(String::strip)
+                .findFirst();
+    }
+
+    /** A config provider's value is unknown. */
+    private static boolean includes(String list, String mechanism) {
+        return list.contains("${") || ListenerChecks.entry(list, mechanism).isPresent();
+    }
+}
