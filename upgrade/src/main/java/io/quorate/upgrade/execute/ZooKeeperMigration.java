@@ -261,8 +261,8 @@ public final class ZooKeeperMigration {
 
                 @Override
                 public void unlock(Verifier verifier) {
-                    if (mode == RunJournal.Mode.ROLL_BACK) {
-                        new MigrationRun(plan, access, context, verifier).restoreLockedBrokers();
+                    if (mode != RunJournal.Mode.FINALIZE) {
+                        new MigrationRun(plan, access, context, verifier).unlock(mode);
                     }
                 }
             };

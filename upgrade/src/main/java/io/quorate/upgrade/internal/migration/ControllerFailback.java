@@ -79,9 +79,27 @@ final class ControllerFailback {
     private void prepare() {
         new VisibilityGuard(context).require();
         partitionEpochs.prepare();
+        prepareWithQuorum();
+    }
+
+    /** For brokers that have no metadata to prepare with. {@link #perform} must follow, which aligns the partition epochs. */
+    void electWithoutMetadata() {
+        if (new Controllers(context, scope).hasRunningMajority()) {
+            prepareWithQuorum();
+        } else {
+            prepareWithoutQuorum();
+        }
+        elect();
+    }
+
+    boolean isCopied() {
+        return ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
+                .isPresent();
+    }
+
+    private void prepareWithQuorum() {
         // If the copy has not ended, the quorum has changed nothing yet.
-        if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
-                .isPresent()) {
+        if (isCopied()) {
             awaitZooKeeperHasAll();
         }
         recordEpoch(String.valueOf(quorum().leadership().epoch()));

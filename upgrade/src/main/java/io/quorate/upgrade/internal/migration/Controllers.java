@@ -5,6 +5,7 @@ import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.internal.roll.NodeStop;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -21,8 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** Starts the KRaft controllers, and removes them again. */
 final class Controllers {
@@ -61,6 +64,16 @@ final class Controllers {
         return context.journal().isIntended(Action.MIGRATION, SETTINGS + node);
     }
 
+    /** The SASL and TLS keys that the request has gained since this run started the controller. */
+    List<String> unwrittenSecurityKeys(int node) {
+        return context.journal().intent(Action.MIGRATION, SETTINGS + node).stream()
+                .map(values -> List.of(values.getOrDefault("keys", "").split(",")))
+                .flatMap(written -> scope.plan().request().controllerSettings().keySet().stream()
+                        .filter(key -> (key.contains("sasl.") || key.contains("ssl.")) && !written.contains(key)))
+                .sorted()
+                .toList();
+    }
+
     /** Configures, formats and starts those that are stopped. All have their settings before the first one starts. */
     void start() {
         List<Integer> unknown = in(ProcessState.UNKNOWN);
@@ -73,11 +86,29 @@ final class Controllers {
         }
         List<Integer> down = stopped();
         for (int node : down) {
-            configure(node);
+            configure(node, key -> true);
             context.lifecycle()
                     .formatStorage(context.journal().fence(), node, scope.plan().clusterId());
         }
         down.forEach(this::launch);
+        awaitQuorum();
+    }
+
+    /** Leaves the settings that came from the brokers as they are, because a plan that was made during an outage may lack them. */
+    void restartWithRequest() {
+        stop();
+        for (int node : stopped()) {
+            Set<String> derived = scope.plan().settings().controller(node).set().keySet();
+            configure(
+                    node,
+                    key -> scope.plan().request().controllerSettings().containsKey(key)
+                            || (!derived.contains(key) && !ControllerConfigs.isCopied(key)));
+        }
+        restart();
+        awaitQuorum();
+    }
+
+    private void awaitQuorum() {
         context.await("every controller to join the quorum", context.settings().nodeTimeout(), () -> {
             List<String> missing = notFollowing();
             if (!missing.isEmpty()) {
@@ -88,8 +119,9 @@ final class Controllers {
     }
 
     /** Also removes what an earlier call has set and the request no longer has, which may be why the controller did not start. */
-    private void configure(int node) {
-        Map<String, String> wanted = scope.plan().settings().controller(node).set();
+    private void configure(int node, Predicate<String> mayChange) {
+        Map<String, String> wanted =
+                new TreeMap<>(scope.plan().settings().controller(node).set());
         Set<String> written = new TreeSet<>(wanted.keySet());
         context.journal()
                 .intentOfAnyRun(Action.MIGRATION, SETTINGS + node)
@@ -97,6 +129,8 @@ final class Controllers {
                         written.addAll(List.of(values.getOrDefault("keys", "").split(","))));
         context.journal().intend(Action.MIGRATION, SETTINGS + node, Map.of("keys", String.join(",", written)));
         written.removeAll(wanted.keySet());
+        written.removeIf(mayChange.negate());
+        wanted.keySet().removeIf(mayChange.negate());
         context.lifecycle().applyConfig(context.journal().fence(), node, ConfigChange.of(wanted, written));
     }
 

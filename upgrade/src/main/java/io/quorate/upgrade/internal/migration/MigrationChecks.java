@@ -111,6 +111,9 @@ final class MigrationChecks {
                 config.gaps().forEach(gap -> problems.add("could not read " + gap.describe()));
             }
             problems.addAll(differences(scope, node, config.orElse(Map.of())));
+            controllers
+                    .unwrittenSecurityKeys(node)
+                    .forEach(key -> problems.add("controller " + node + " was started before the request had " + key));
         }
         if (!problems.isEmpty()) {
             problems.add("stop the controllers and repeat the call, which starts them with the settings of the plan");
@@ -130,7 +133,8 @@ final class MigrationChecks {
     private static List<String> differences(MigrationScope scope, int node, Map<String, String> actual) {
         List<String> differences = new ArrayList<>();
         scope.plan().settings().controller(node).set().forEach((key, wanted) -> {
-            if (ControllerConfigs.BEHAVIOR.contains(key)
+            boolean isMechanism = key.equals("sasl.mechanism.inter.broker.protocol") && !wanted.contains("${");
+            if ((ControllerConfigs.BEHAVIOR.contains(key) || isMechanism)
                     && !actual.getOrDefault(key, wanted.strip()).equalsIgnoreCase(wanted.strip())) {
                 differences.add("controller " + node + " has " + key + "=" + actual.get(key) + ", expected " + wanted);
             }

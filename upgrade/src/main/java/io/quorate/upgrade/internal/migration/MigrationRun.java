@@ -37,10 +37,13 @@ public final class MigrationRun {
         this.scope = MigrationScope.planned(plan, context);
     }
 
-    /** Comes before the first read of a rollback. */
-    public void restoreLockedBrokers() {
+    /** Repairs what would keep a start or a rollback from reading the cluster. */
+    public void unlock(RunJournal.Mode mode) {
         blockingOnFailure(() -> {
-            steps().restoreLockedBrokers();
+            if (mode == RunJournal.Mode.ROLL_BACK) {
+                steps().restoreLockedBrokers();
+            }
+            steps().endFailedTakeover(mode);
             return Outcome.ROLLED_BACK;
         });
     }
@@ -108,6 +111,12 @@ public final class MigrationRun {
                 }
             } else if (phase == MigrationPhase.COPIED) {
                 checks.requireCurrentCopy(steps());
+                steps().takeover().await();
+            }
+            // A plan that was made during the takeover may have seen no broker.
+            if (steps().takeover().wasDelayed()
+                    && !scope.plan().survey().settings().keySet().containsAll(scope.brokers())) {
+                scope = checks.replan(scope);
             }
             history.add(next.get(), signs);
             steps().take(next.get());

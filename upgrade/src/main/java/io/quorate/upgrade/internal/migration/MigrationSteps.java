@@ -5,7 +5,9 @@ import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
@@ -182,7 +184,9 @@ final class MigrationSteps {
         ClusterGateway gateway =
                 era == Era.KRAFT ? new MigrationGateway(context.gateway(), access.quorum()) : context.gateway();
         return context.with(
-                rolls.frame(era, roll), gateway, new MigrationUpdate(scope, roll.purpose(), this::notFinal));
+                rolls.frame(era, roll),
+                gateway,
+                new MigrationUpdate(scope, roll.purpose(), this::notFinal, this::takeover));
     }
 
     /** Why no controller may run without the flag: it would end the migration, and leave these brokers behind. */
@@ -211,6 +215,47 @@ final class MigrationSteps {
 
     ControllerFailback failback() {
         return new ControllerFailback(in(rolls.controllers()), scope, zooKeeper, partitionEpochs());
+    }
+
+    Takeover takeover() {
+        return new Takeover(context, scope, failback());
+    }
+
+    /** Gives the brokers a controller again after a failed takeover. Until then, their metadata is of no use to any check. */
+    void endFailedTakeover(RunJournal.Mode mode) {
+        if (journal.isRollbackCommitted() || !takeover().isStuck() || !areAllInMigrationMode()) {
+            return;
+        }
+        new MigrationChecks(access, context).requireOwnControllers(scope);
+        MigrationChecks.refuse(
+                ZooKeeperIdentity.mismatch(zooKeeper, scope.plan().clusterId(), scope::controllers).stream()
+                        .toList());
+        if (mode == RunJournal.Mode.ROLL_BACK) {
+            // The next step replaces the record of an interrupted restart, so a broker that is down could be forgotten.
+            journal.interruptedNodes().stream().filter(this::isStopped).forEach(node -> context.lifecycle()
+                    .start(context.journal().fence(), node));
+            begin(MigrationStep.HAND_OVER);
+            failback().electWithoutMetadata();
+        } else if (failback().isCopied()) {
+            takeover().recordPending();
+            controllers().restartWithRequest();
+            if (context.stoppedNodes().isEmpty()) {
+                takeover().await();
+            }
+        }
+    }
+
+    /** The other brokers may not know the one that restarted last, so the journal stands in for a broker that cannot be asked. */
+    private boolean areAllInMigrationMode() {
+        Set<Integer> brokers = new TreeSet<>(journal.initialBrokers(scope.plan()));
+        brokers.addAll(scope.brokers());
+        MigrationSigns signs = access.signs().apply(brokers);
+        return signs.in(BrokerMode.KRAFT).isEmpty()
+                && signs.controllersWithoutFlag().isEmpty()
+                && brokers.stream()
+                        .allMatch(node -> signs.brokers().containsKey(node)
+                                || (journal.isDone(Action.SWAP, Roll.Purpose.MIGRATION_MODE, node)
+                                        && !journal.isIntended(Action.SWAP, Roll.Purpose.KRAFT_MODE, node)));
     }
 
     private void startControllers() {

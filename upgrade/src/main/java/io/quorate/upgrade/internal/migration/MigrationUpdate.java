@@ -27,10 +27,17 @@ final class MigrationUpdate implements NodeUpdate {
     /** Why no controller may lose its flag now; evaluated again before each one does. */
     private final Supplier<Optional<String>> notFinal;
 
-    MigrationUpdate(MigrationScope scope, Roll.Purpose purpose, Supplier<Optional<String>> notFinal) {
+    private final Supplier<Takeover> takeover;
+
+    MigrationUpdate(
+            MigrationScope scope,
+            Roll.Purpose purpose,
+            Supplier<Optional<String>> notFinal,
+            Supplier<Takeover> takeover) {
         this.scope = scope;
         this.purpose = purpose;
         this.notFinal = notFinal;
+        this.takeover = takeover;
     }
 
     @Override
@@ -149,6 +156,11 @@ final class MigrationUpdate implements NodeUpdate {
                 .warn("The previous settings of broker " + nodeId + " were not saved, so they were derived: removed "
                         + change.unset() + ", set " + change.set().keySet() + ".");
         context.lifecycle().applyConfig(fence, nodeId, change);
+    }
+
+    @Override
+    public Optional<String> staleMetadata(Roll roll) {
+        return roll.purpose() == Roll.Purpose.MIGRATION_MODE ? takeover.get().missing() : Optional.empty();
     }
 
     /** {@link IsrProbe} explains the fault. After the copy nothing probes for it, because the quorum ignores the znodes. */

@@ -33,6 +33,7 @@ final class NodeReadiness {
     private static final Duration LOGIN_GRACE = Duration.ofSeconds(10);
 
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration METADATA_INTERVAL = Duration.ofSeconds(10);
 
     private final RunContext context;
     private final Roll roll;
@@ -73,6 +74,8 @@ final class NodeReadiness {
         private final Stopwatch refused = new Stopwatch(context.time());
         private final Stopwatch total = new Stopwatch(context.time());
         private final Stopwatch reported = new Stopwatch(context.time());
+        private final Stopwatch metadataCheck = new Stopwatch(context.time());
+        private Optional<String> stale = Optional.empty();
         private boolean isRefused;
         private NodeLiveness liveness = new NodeLiveness(context);
         private int agreed;
@@ -92,6 +95,7 @@ final class NodeReadiness {
                 throw denied;
             }
             requireLogins(steps, poll);
+            poll = unlessStale(steps, poll);
             agreed = poll.missing().isEmpty() ? agreed + 1 : 0;
             if (agreed == 0 && reported.isDue(REPORT_INTERVAL)) {
                 report(steps, poll);
@@ -99,7 +103,8 @@ final class NodeReadiness {
             boolean isBack = agreed >= polling.agreeing();
             boolean isBlind = isBlind(poll);
             Duration stalled = isBlind ? waited.addBlind() : waited.addSeen();
-            boolean isLate = stalled.compareTo(timeout) >= 0;
+            boolean isLate = stalled.compareTo(timeout) >= 0
+                    && (stale.isEmpty() || stalled.compareTo(context.settings().gateTimeout()) >= 0);
             if ((isBack || isLate || processCheck.isDue(polling.longest())) && restartCrashed(steps)) {
                 beginAgain();
             } else if (isBack) {
@@ -113,6 +118,25 @@ final class NodeReadiness {
                 throw late(steps, poll, isBlind);
             }
             return Optional.empty();
+        }
+
+        /** A broker without metadata lists no partitions, so it seems to lack none. Such a wait is not the node's fault. */
+        private Poll unlessStale(List<NodeStep> steps, Poll poll) {
+            boolean isLast = poll.missing().isEmpty()
+                    && agreed + 1 >= context.settings().polling().agreeing();
+            if (poll.access() != Access.REFUSED && (isLast || metadataCheck.hasLasted(METADATA_INTERVAL))) {
+                boolean wasStale = stale.isPresent();
+                stale = context.update().staleMetadata(roll);
+                metadataCheck.restart();
+                if (wasStale && stale.isEmpty()) {
+                    waited.restart();
+                }
+            }
+            return stale.map(why -> {
+                        steps.forEach(step -> context.tracker().node(step.nodeId(), NodeStage.REJOINING, why));
+                        return new Poll(Optional.empty(), List.of(why), Access.UNREADABLE);
+                    })
+                    .orElse(poll);
         }
 
         private void report(List<NodeStep> steps, Poll poll) {

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds in a broker's log why it ended, whatever the layout: an error, and the exception below it. */
-final class ServerLog {
+public final class ServerLog {
     /** Written by every release at its start; what stands above it is about an earlier process. */
     private static final String START = "Log4jControllerRegistration";
 
@@ -121,6 +121,17 @@ final class ServerLog {
         }
         boolean first = start > 0 && !fatal.isEmpty();
         return Optional.of(from.get(first ? 0 : from.size() - 1).describe());
+    }
+
+    /** The last error of the node's current process whose message has a match of the pattern. */
+    public static Optional<String> lastError(BrokerLifecycle lifecycle, int nodeId, Pattern message) {
+        List<String> log = lifecycle.serverLog(nodeId).orElse(List.of());
+        List<String> journal = after(JOURNAL, log);
+        List<String> lines = journal.isEmpty() ? log : journal;
+        return failures(lines.subList(lastStart(lines), lines.size())).stream()
+                .filter(failure -> message.matcher(failure.message()).find())
+                .reduce((earlier, later) -> later)
+                .map(failure -> Secrets.hideAssigned(failure.describe()));
     }
 
     private static int lastStart(List<String> lines) {

@@ -47,6 +47,11 @@ public interface NodeUpdate {
         return Optional.empty();
     }
 
+    /** Why the brokers' metadata cannot show yet whether a node of this roll has rejoined. Ends the run if waiting cannot help. */
+    default Optional<String> staleMetadata(Roll roll) {
+        return Optional.empty();
+    }
+
     /** What to try if a restarted broker responds, and does not get back into its ISRs. */
     default Optional<String> isrRemedy() {
         return Optional.empty();
