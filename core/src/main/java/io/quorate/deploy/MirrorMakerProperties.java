@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
  *
  * <p>The settings are intended for a migration, not for permanent replication: nothing is written to the source by default, topics keep
  * their names, and offsets are translated often. Tested on MirrorMaker 4.3.1.
+ *
+ * <p>MirrorMaker does not keep the source's compression, so the file compresses the copy with gzip, which clients can read without a
+ * plugin. To choose a faster codec, set {@code producer.compression.type} in {@link Builder#targetClient}.
  */
 public final class MirrorMakerProperties {
     private final SortedMap<String, String> properties;

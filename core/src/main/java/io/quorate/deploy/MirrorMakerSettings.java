@@ -33,6 +33,7 @@ final class MirrorMakerSettings {
         offsets();
         internalTopics();
         of.others.forEach(this::put);
+        all.putIfAbsent(of.target + ".producer.compression.type", "gzip");
         refuseUnknownProviders();
         return all;
     }

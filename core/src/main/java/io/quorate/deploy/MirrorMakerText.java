@@ -17,6 +17,10 @@ final class MirrorMakerText {
                     "consumer.isolation.level",
                     "Otherwise records of aborted transactions are copied, and look committed on the target."),
             Map.entry(
+                    "producer.compression.type",
+                    "MirrorMaker does not keep the source's compression, and a larger copy reaches retention.bytes"
+                            + " sooner. Some clients need a plugin for codecs other than gzip."),
+            Map.entry(
                     "replication.policy.class",
                     "Topics keep their names. Never mirror in the opposite direction at the same time: records"
                             + " would loop."),

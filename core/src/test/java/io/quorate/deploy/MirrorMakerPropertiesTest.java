@@ -63,6 +63,17 @@ class MirrorMakerPropertiesTest {
     }
 
     @Test
+    void theCopyIsCompressedWithGzipUnlessTheUserChoosesOtherwise() {
+        String key = "new.producer.compression.type";
+
+        assertThat(move.aliases("old", "new").build().file()).contains("other than gzip.\n" + key + "=gzip");
+        move.targetClient(Map.of("producer.compression.type", "zstd"));
+        assertThat(move.build().properties()).containsEntry(key, "zstd");
+        move.targetClient(Map.of()).property(key, "none");
+        assertThat(move.build().properties()).containsEntry(key, "none");
+    }
+
+    @Test
     void replicasAreBoundedByTheBrokersThatKeepThem() {
         Map<String, String> small = move.brokers(1, 2)
                 .offsetSyncs(MirrorMakerProperties.OffsetSyncs.ON_SOURCE)
