@@ -8,6 +8,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Quorums;
+import io.quorate.upgrade.internal.secret.Secrets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +71,7 @@ public final class QuorumClient implements AutoCloseable {
                         + ", but the brokers belong to cluster " + clusterId + ". Check bootstrap.controllers");
     }
 
-    /** The effective settings of a controller, without secrets. */
+    /** The effective settings of a controller, without secrets. A private key in its file is listed as hidden. */
     public Observed<Map<String, String>> config(int nodeId) {
         try {
             Map<String, String> values = new TreeMap<>();
@@ -78,9 +80,14 @@ public final class QuorumClient implements AutoCloseable {
                             .describe(ConfigCalls.broker(nodeId))
                             .get())
                     .entries()
-                    .stream()
-                    .filter(entry -> entry.value() != null && !entry.isSensitive())
-                    .forEach(entry -> values.put(entry.name(), entry.value()));
+                    .forEach(entry -> {
+                        if (entry.value() != null && !entry.isSensitive()) {
+                            values.put(entry.name(), entry.value());
+                        } else if (entry.name().endsWith("ssl.keystore.key")
+                                && entry.source() == ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG) {
+                            values.put(entry.name(), Secrets.HIDDEN);
+                        }
+                    });
             return Observed.present(values);
         } catch (KafkaException e) {
             return Observed.unavailable(AdminErrors.gap("configs of controller " + nodeId, e));

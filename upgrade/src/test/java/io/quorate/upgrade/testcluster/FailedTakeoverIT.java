@@ -90,11 +90,6 @@ class FailedTakeoverIT {
         assertThat(rehearsed.describe())
                 .contains(MECHANISM, login, "super.users")
                 .doesNotContain("outage", "password=");
-        assertThat(planWith(settings -> settings.remove(MECHANISM))
-                        .preflight()
-                        .blocking()
-                        .toString())
-                .contains(MECHANISM);
 
         assertOutage(planWith(settings -> settings.remove(login)), "JAAS");
 
@@ -111,6 +106,25 @@ class FailedTakeoverIT {
 
         migration.start(migration.plan()).await(LIMIT).requireSuccess();
         assertEachBrokerWritesAt(1);
+    }
+
+    @Test
+    void aMissingMechanismStopsTheRunInTimeUnlessTheControllersFileHasIt() throws Exception {
+        MigrationPlan plan = planWith(settings -> settings.keySet()
+                .removeIf(key -> key.equals(MECHANISM)
+                        || (key.endsWith("sasl.enabled.mechanisms") && !key.contains("controller"))));
+        var processes = List.of(cluster.node(1).pid(), cluster.node(2).pid());
+        assertThat(plan.describe()).contains(MECHANISM, "the run stops");
+
+        assertThat(migration.start(plan).await(LIMIT).describe())
+                .contains("BLOCKED", "controller 101 lacks " + MECHANISM);
+        assertThat(List.of(cluster.node(1).pid(), cluster.node(2).pid())).isEqualTo(processes);
+        assertEachBrokerWritesAt(1);
+
+        cluster.stop(101);
+        cluster.configure(101, rehearsed.request().controllerSettings(), Set.of());
+        migration.start(plan).await(LIMIT).requireSuccess();
+        assertEachBrokerWritesAt(2);
     }
 
     /** The run has its default timeouts, which are longer than the limit. */

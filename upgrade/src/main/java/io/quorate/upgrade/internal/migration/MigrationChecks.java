@@ -10,6 +10,7 @@ import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.internal.InterBrokerAccess;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The checks before the first change. The plan's own are not enough: it may be old, or be run with other clients. */
@@ -111,6 +113,7 @@ final class MigrationChecks {
                 config.gaps().forEach(gap -> problems.add("could not read " + gap.describe()));
             }
             problems.addAll(differences(scope, node, config.orElse(Map.of())));
+            problems.addAll(missingAccess(scope.plan(), node, config.orElse(Map.of())));
             controllers
                     .unwrittenSecurityKeys(node)
                     .forEach(key -> problems.add("controller " + node + " was started before the request had " + key));
@@ -119,6 +122,20 @@ final class MigrationChecks {
             problems.add("stop the controllers and repeat the call, which starts them with the settings of the plan");
         }
         refuse(problems);
+    }
+
+    /** What a controller needs to call the brokers, and has neither from the request nor from its own file. */
+    private static List<String> missingAccess(MigrationPlan plan, int node, Map<String, String> reported) {
+        Map<String, String> settings =
+                new TreeMap<>(plan.settings().controller(node).set());
+        if (!new InterBrokerAccess(plan.survey().settings(), settings).certain().isEmpty()) {
+            reported.forEach(settings::putIfAbsent);
+        }
+        return new InterBrokerAccess(plan.survey().settings(), settings)
+                .certain().stream()
+                        .map(text ->
+                                "controller " + node + " lacks " + text + ". Plan again with that controllerSetting")
+                        .toList();
     }
 
     /** After the copy the difference is already in effect, so it is only reported. */

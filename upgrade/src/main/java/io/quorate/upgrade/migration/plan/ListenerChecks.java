@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.upgrade.migration.plan.internal.ListenerLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Finds what a broker already uses the name of the controllers' listener for. In KRaft mode it does not start with a listener of that name,
@@ -22,7 +22,7 @@ record ListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest reque
             List<String> keys = NAMING.stream()
                     .filter(key -> Optional.ofNullable(request.brokerSettings().get(key))
                             .or(() -> settings.value(key))
-                            .flatMap(value -> entry(value, request.listener()))
+                            .flatMap(value -> ListenerLists.entry(value, request.listener()))
                             .isPresent())
                     .toList();
             if (!keys.isEmpty()) {
@@ -30,19 +30,12 @@ record ListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest reque
                         + String.join(" and ", keys));
             }
             settings.value("listener.security.protocol.map")
-                    .flatMap(map -> entry(map, request.listener()))
+                    .flatMap(map -> ListenerLists.entry(map, request.listener()))
                     .filter(entry -> !entry.equalsIgnoreCase(request.listener() + ":" + request.protocol()))
                     .ifPresent(entry -> found.add("broker " + node + " has " + entry
                             + " in listener.security.protocol.map, but the controllers are to use "
                             + request.protocol()));
         });
         return found;
-    }
-
-    /** The entry for a listener in a list of {@code NAME}, {@code NAME:PROTOCOL} or {@code NAME://HOST:PORT}. */
-    static Optional<String> entry(String list, String name) {
-        return Stream.of(list.replaceAll("\\s", "").split(","))
-                .filter(entry -> entry.split(":", -1)[0].equalsIgnoreCase(name))
-                .findFirst();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.upgrade.migration.plan.internal.InterBrokerAccess;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import java.util.ArrayList;
@@ -55,15 +56,20 @@ final class SecurityChecks {
                     missing,
                     "Set each of them for the controllers with MigrationRequest.Builder.controllerSetting.");
         }
-        List<String> access = new InterBrokerAccess(brokers, request).certain();
-        if (!access.isEmpty()) {
-            report.failed(PreflightCheck.CONFIGS, access, REMEDY);
-        }
     }
 
-    /** What the controllers' hosts may supply unseen. */
+    /** The plan cannot see the controllers' files or JVMs. The run refuses what the running controllers are certain to lack. */
     Optional<PreflightFinding> warning() {
-        return Optional.of(new InterBrokerAccess(brokers, request).likely())
+        int first = request.controllers().keySet().iterator().next();
+        InterBrokerAccess access = new InterBrokerAccess(
+                brokers,
+                new MigrationSettings(request, brokers).controller(first).set());
+        List<String> all = new ArrayList<>();
+        access.certain()
+                .forEach(text ->
+                        all.add(text + ". Unless their files have it, the run stops before it restarts a broker"));
+        all.addAll(access.likely());
+        return Optional.of(all)
                 .filter(missing -> !missing.isEmpty())
                 .map(missing -> new PreflightFinding(
                         PreflightCheck.CONFIGS, PreflightFinding.Severity.WARNING, missing, REMEDY, Optional.empty()));

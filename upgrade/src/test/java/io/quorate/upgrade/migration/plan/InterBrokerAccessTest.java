@@ -4,6 +4,7 @@ package io.quorate.upgrade.migration.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Endpoint;
+import io.quorate.upgrade.migration.plan.internal.InterBrokerAccess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,10 @@ class InterBrokerAccessTest {
 
     private void assertMissing(String protocol, List<String> certain, List<String> likely) {
         broker.put("listener.security.protocol.map", "OUTSIDE:SASL_SSL,INTERNAL:" + protocol);
-        InterBrokerAccess access =
-                new InterBrokerAccess(Map.of(1, new NodeSettings(broker, broker.keySet())), request.build());
+        var brokers = Map.of(1, new NodeSettings(broker, broker.keySet()));
+        InterBrokerAccess access = new InterBrokerAccess(
+                brokers,
+                new MigrationSettings(request.build(), brokers).controller(11).set());
         assertThat(access.certain()).map(text -> text.split(":", 2)[0]).isEqualTo(certain);
         assertThat(access.likely()).map(text -> text.split(":", 2)[0]).isEqualTo(likely);
     }

@@ -211,11 +211,12 @@ class MigrationPlanTest {
     }
 
     @Test
-    void blocksWithoutTheInterBrokerMechanismAndWarnsWithoutALogin() {
+    void warnsWithoutTheInterBrokerMechanismOrALogin() {
         file(1).put("listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT");
         file(1).put("sasl.mechanism.inter.broker.protocol", "PLAIN");
 
-        assertThat(blocking()).contains("sasl.mechanism.inter.broker.protocol");
+        assertThat(plan().describe())
+                .contains("configs WARNING", "sasl.mechanism.inter.broker.protocol", "the run stops");
         request.controllerSetting("sasl.mechanism.inter.broker.protocol", "PLAIN")
                 .controllerSetting("sasl.enabled.mechanisms", "PLAIN");
         assertThat(plan().isExecutable()).isTrue();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.upgrade.migration.plan;
+package io.quorate.upgrade.migration.plan.internal;
 
+import io.quorate.upgrade.migration.plan.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +15,7 @@ import java.util.TreeSet;
  * Finds the SASL and TLS settings that the controllers lack to call the brokers on the inter-broker listener. A controller makes its first
  * such call after it has taken over, so Kafka itself reveals nothing in time.
  */
-final class InterBrokerAccess {
+public final class InterBrokerAccess {
     private static final String MECHANISM = "sasl.mechanism.inter.broker.protocol";
     private static final String ENABLED = "sasl.enabled.mechanisms";
     private static final String DEFAULT_MECHANISM = "GSSAPI";
@@ -26,14 +27,12 @@ final class InterBrokerAccess {
     private final List<String> certain = new ArrayList<>();
     private final List<String> likely = new ArrayList<>();
 
-    InterBrokerAccess(Map<Integer, NodeSettings> brokers, MigrationRequest request) {
+    public InterBrokerAccess(Map<Integer, NodeSettings> brokers, Map<String, String> controller) {
         this.brokers = List.copyOf(new TreeMap<>(brokers).values());
-        this.given = new MigrationSettings(request, brokers)
-                .controller(request.controllers().keySet().iterator().next())
-                .set();
+        this.given = controller;
         this.listener = given.getOrDefault("inter.broker.listener.name", "").strip();
         this.prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
-        String protocol = ListenerChecks.entry(given.getOrDefault("listener.security.protocol.map", ""), listener)
+        String protocol = ListenerLists.entry(given.getOrDefault("listener.security.protocol.map", ""), listener)
                 .map(entry -> entry.substring(entry.indexOf(':') + 1))
                 .orElse(listener)
                 .toUpperCase(Locale.ROOT);
@@ -46,12 +45,12 @@ final class InterBrokerAccess {
     }
 
     /** The missing settings that only a controller's properties can supply. */
-    List<String> certain() {
+    public List<String> certain() {
         return certain;
     }
 
     /** The missing settings that the JVM may supply unseen, or that may not be needed. */
-    List<String> likely() {
+    public List<String> likely() {
         return likely;
     }
 
@@ -138,6 +137,6 @@ final class InterBrokerAccess {
 
     /** A config provider's value is unknown. */
     private static boolean includes(String list, String mechanism) {
-        return list.contains("${") || ListenerChecks.entry(list, mechanism).isPresent();
+        return list.contains("${") || ListenerLists.entry(list, mechanism).isPresent();
     }
 }

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Checks that a migration plan and its run share. Not part of the API. */
+@NullMarked
+package io.quorate.upgrade.migration.plan.internal;
+
+import org.jspecify.annotations.NullMarked;
