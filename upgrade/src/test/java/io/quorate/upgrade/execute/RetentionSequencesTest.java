@@ -3,6 +3,9 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.upgrade.execute.RetentionOperation.Edit;
+import io.quorate.upgrade.execute.RetentionOperation.Ending;
+import io.quorate.upgrade.execute.RetentionOperation.Means;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks the rules of {@link RetentionScene} on sequences of up to three operations. It takes a seeded sample, unless it runs with
@@ -22,6 +27,21 @@ class RetentionSequencesTest {
     private static final int SAMPLE_PER_LENGTH = 400;
 
     private record Sequence(String text, SimulatedRetention cluster) {}
+
+    @ParameterizedTest
+    @CsvSource({"RAISE, ABORT, 1440", "LOWER, REVERT, 360"})
+    void thePinsOfAnUnfinishedRunDoNotMisleadTheNext(Edit edit, Ending ending, long expected) throws Exception {
+        boolean isRaise = edit == Edit.RAISE;
+        SimulatedRetention cluster = new SimulatedRetention(RetentionState.of(
+                Map.of(RetentionState.HOURS, 720L),
+                isRaise ? Map.of(RetentionState.CLUSTER, 720L) : Map.of(RetentionState.CLUSTER, 720L, "2", 720L)));
+
+        cluster.perform(new RetentionOperation(edit, isRaise ? List.of(2) : List.of(1, 2), Means.REQUEST, ending));
+        cluster.perform(RetentionOperation.ofDefault(Edit.LOWER));
+        cluster.perform(new RetentionOperation(Edit.RAISE, List.of(2), Means.REQUEST, Ending.ROLL_BACK));
+
+        assertThat(cluster.state().effective(1)).isEqualTo(expected);
+    }
 
     @Test
     void noSequenceShortensHidesOrLeavesATimeUnasked() throws Exception {
@@ -40,7 +60,7 @@ class RetentionSequencesTest {
             for (Sequence sequence : sequences) {
                 for (RetentionOperation operation : operations) {
                     // A rollback finishes its change first, and no operation follows the third.
-                    if ((length == 3 && operation.ending() == RetentionOperation.Ending.FINISH)
+                    if ((length == 3 && operation.ending() == Ending.FINISH)
                             || (isSample
                                     && random.nextInt(sequences.size() * operations.size()) >= SAMPLE_PER_LENGTH)) {
                         continue;

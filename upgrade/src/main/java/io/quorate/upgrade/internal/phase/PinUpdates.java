@@ -38,7 +38,7 @@ import org.apache.kafka.common.KafkaException;
 record PinUpdates(RunContext context) {
     void beforeRolls() {
         RunJournal journal = context.journal();
-        List<PinChange> planned = PinChange.parse(context.plan().pinChanges());
+        List<PinChange> planned = planned();
         Map<String, String> all = recorded();
         // A plan that continues a run need not be executable, so it may lack the consent to a shorter time.
         if (context.plan().preflight().blocking().stream()
@@ -117,11 +117,7 @@ record PinUpdates(RunContext context) {
                 pins.isEmpty() ? Map.of() : RequiredReads.attempt(read).orElse(Map.of());
         for (PinChange pin : pins) {
             Set<Long> found = times(brokers, pin, PinChange::dynamic);
-            if (found.contains(pin.to())
-                    || (found.isEmpty()
-                            && context.journal()
-                                    .intentOfAnyRun(Action.PINS, journalKey(pin))
-                                    .isPresent())) {
+            if (found.contains(pin.to()) || (found.isEmpty() && wasAttempted(pin))) {
                 context.tracker()
                         .warn("The change of " + pin.describe() + (found.isEmpty() ? " may be" : " is")
                                 + " in effect, although the run did not finish. It overrides the files. "
@@ -148,7 +144,7 @@ record PinUpdates(RunContext context) {
                         .warn("The rollback does not change " + pin.reversed().describe()
                                 + ", because that could delete records. It overrides the files, also after later restarts. "
                                 + pin.reversed().remedy() + ".");
-            } else {
+            } else if (planned().contains(pin) || wasAttempted(pin)) {
                 write(pin.reversed());
             }
         }
@@ -226,9 +222,21 @@ record PinUpdates(RunContext context) {
         return pins;
     }
 
+    private List<PinChange> planned() {
+        return PinChange.parse(context.plan().pinChanges());
+    }
+
+    private boolean wasAttempted(PinChange pin) {
+        return context.journal().intentOfAnyRun(Action.PINS, journalKey(pin)).isPresent();
+    }
+
+    /** Includes a planned raise that the operator has undone after an early end. */
     private List<PinChange> pending() {
         return PinChange.parse(recorded()).stream()
-                .filter(pin -> !context.journal().isDone(Action.PINS, journalKey(pin)))
+                .filter(pin -> !context.journal().isDone(Action.PINS, journalKey(pin))
+                        || (pin.isRaise()
+                                && planned().contains(pin)
+                                && times(pin, PinChange::dynamic).equals(Set.of(pin.from()))))
                 .toList();
     }
 
