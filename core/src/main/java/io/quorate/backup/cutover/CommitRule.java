@@ -1,22 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-import io.quorate.cluster.Observed;
+import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Compares where a group continues at both sides. Offsets differ, so it compares the records that come next: the one at the
- * target must not be younger, and not much older.
- */
+/** Compares where a group resumes in both clusters. Checksums and counts decide whether it skips records; timestamps alone never do. */
 final class CommitRule {
-    private static final String RESET =
-            "Reset the group at the target to the timestamp of its next record at the source";
-
     private final Cutover cutover;
     private final Findings findings = new Findings(CutoverRule.COMMITS_NOT_AHEAD);
     private Duration longest = Duration.ZERO;
@@ -35,8 +30,11 @@ final class CommitRule {
                 Optional<Long> there = cutover.targetCommit(group.getKey(), one.getKey());
                 if (there.isPresent()) {
                     compared++;
-                    new OfPartition("group " + group.getKey() + " in " + one.getKey(), one.getKey())
-                            .compare(one.getValue(), there.get());
+                    String subject = "group " + group.getKey() + " in " + one.getKey();
+                    cutover.mirrored(one.getKey())
+                            .ifPresentOrElse(
+                                    log -> new Commit(subject, log, one.getValue(), there.get()).judge(),
+                                    () -> findings.unread(subject, "its log could not be read in both clusters"));
                 }
             }
         }
@@ -46,126 +44,162 @@ final class CommitRule {
                 cutover.settings().accepted());
     }
 
-    private final class OfPartition {
+    private final class Commit {
         private final String subject;
-        private final TopicPartition partition;
+        private final MirroredLog log;
+        private final long here;
+        private final long there;
+        private final List<RecordStamp> unread;
+        private final Optional<RecordStamp> next;
+        private final Optional<RecordStamp> resumed;
+        private final Optional<Long> exact;
 
-        OfPartition(String subject, TopicPartition partition) {
+        Commit(String subject, MirroredLog log, long here, long there) {
             this.subject = subject;
-            this.partition = partition;
+            this.log = log;
+            this.here = here;
+            this.there = there;
+            this.unread = log.source.from(here).stream()
+                    .filter(record -> !log.isCompacted(record))
+                    .toList();
+            this.next = unread.stream().findFirst();
+            this.resumed = log.target.next(there);
+            this.exact = matchFromEnd().or(() -> next.flatMap(log::copyOf).map(RecordStamp::offset));
         }
 
-        void compare(long here, long there) {
-            Optional<SeenLog> source = cutover.sourceLog(partition);
-            Optional<SeenLog> target = cutover.targetLog(partition);
-            if (source.isEmpty() || target.isEmpty()) {
-                findings.unread(subject, "its log could not be read in both clusters");
-                return;
+        /** The highest offset of the target from which the group gets all its unread records. */
+        private Optional<Long> matchFromEnd() {
+            List<RecordStamp> copies = log.target.all();
+            long offset = log.target.log().end();
+            int left = unread.size();
+            for (int i = copies.size() - 1; i >= 0 && left > 0; i--) {
+                if (log.same(unread.get(left - 1), copies.get(i))) {
+                    offset = copies.get(i).offset();
+                    left--;
+                }
             }
-            Observed<Optional<RecordStamp>> nextHere = next(cutover.source(), partition, source.get(), here);
-            Observed<Optional<RecordStamp>> nextThere =
-                    next(cutover.target(), cutover.copyOf(partition), target.get(), there);
-            if (nextHere.value().isEmpty() || nextThere.value().isEmpty()) {
-                findings.unread(
-                        subject,
-                        Gaps.describe((nextHere.value().isEmpty() ? nextHere : nextThere).gaps()),
-                        "Give the observer of each cluster a consumer");
-                return;
-            }
-            byRecords(nextHere.value().get(), nextThere.value().get());
-            byCount(source.get().end() - here, target.get().end() - there);
+            return left == 0 && log.source.isCompleteFrom(here) ? Optional.of(offset) : Optional.empty();
         }
 
-        /** Where offsets count records, what is left must be no less. */
-        private void byCount(long leftHere, long leftThere) {
-            if (cutover.offsetsCountRecords(partition) && leftThere < leftHere) {
-                findings.wrong(
-                        subject,
-                        Text.count(leftHere, "record is", "records are") + " left to read at the source, " + leftThere
-                                + " at the target",
-                        RESET);
-            }
-        }
-
-        private void byRecords(Optional<RecordStamp> here, Optional<RecordStamp> there) {
-            if (there.isEmpty() && here.isEmpty()) {
+        void judge() {
+            if (!wasRead(cutover.source(), log.source, here) || !wasRead(cutover.target(), log.target, there)) {
                 return;
             }
-            if (there.isEmpty()) {
-                findings.wrong(
-                        subject,
-                        "nothing is left to read at the target, but "
-                                + here.orElseThrow().describe() + " at the source is unread",
-                        RESET);
-            } else if (cutover.clocksDiffer(partition)) {
-                findings.unread(
-                        subject,
-                        "timestamps may be set by the brokers (message.timestamp.type"
-                                + " is not CreateTime in both clusters)",
-                        "Compare the group's next records manually, then use acceptUnknown");
+            List<RecordStamp> skipped =
+                    log.target.isCompleteFrom(there) ? log.missing(unread, log.target.from(there)) : List.of();
+            long leftHere =
+                    log.source.log().end() - Math.max(here, log.source.log().start());
+            long leftThere = Math.max(0, log.target.log().end() - there);
+            if (!skipped.isEmpty()) {
+                skips(skipped, "");
+            } else if (log.source.isCompleteFrom(here) && (unread.isEmpty() || log.target.isCompleteFrom(there))) {
+                repeats();
+            } else if (log.countable && leftThere < leftHere) {
+                skips(
+                        unread.stream().limit(leftHere - leftThere).toList(),
+                        "; " + Text.count(leftHere, "record is", "records are") + " left to read at the source, "
+                                + leftThere + " at the target (list a topic with transactions in transactionalTopics)");
             } else {
-                byTime(here.or(this::newest), there.get());
+                bySamples();
             }
         }
 
-        /** A group that has read all continues behind the newest record. */
-        private Optional<RecordStamp> newest() {
-            return cutover.sourceLog(partition)
-                    .flatMap(log -> log.last().value())
-                    .flatMap(last -> last)
-                    .or(() -> cutover.targetLog(partition)
-                            .flatMap(log -> log.last().value())
-                            .flatMap(last -> last));
+        private boolean wasRead(SeenCluster cluster, LogSample sample, long commit) {
+            if (sample.next(commit).isPresent() || sample.isCompleteFrom(commit)) {
+                return true;
+            }
+            List<Gap> gaps = cluster.records().isComplete()
+                    ? List.of(new Gap("record at offset " + commit, Gap.Kind.NOT_ASKED, "it was not read"))
+                    : cluster.records().gaps().subList(0, 1);
+            findings.unread(subject, Gaps.describe(gaps), "Give the observer of each cluster a consumer");
+            return false;
         }
 
-        private void byTime(Optional<RecordStamp> here, RecordStamp there) {
-            if (here.isEmpty()) {
-                findings.unread(subject, "the group has no lag at the source, and the newest record could not be read");
-                return;
+        private void bySamples() {
+            Optional<Long> original = resumed.flatMap(log::originalOf).map(RecordStamp::offset);
+            List<RecordStamp> skipped = unread.stream()
+                    .filter(record -> record.offset() < original.orElse(0L) && !log.mayBeCompacted(record))
+                    .toList();
+            if (exact.filter(offset -> there <= offset).isPresent()
+                    || original.filter(offset -> offset <= here).isPresent()) {
+                repeats();
+            } else if (!skipped.isEmpty()) {
+                skips(skipped, "");
+            } else if (log.countable && countIsConfirmed()) {
+                repeats();
+            } else {
+                unknown("its next records could not be matched in the samples of both clusters");
             }
-            Instant from = there.timestamp();
-            Instant to = here.get().timestamp();
-            if (from.isBefore(Instant.EPOCH) || to.isBefore(Instant.EPOCH)) {
-                findings.unread(
-                        subject,
-                        "a record to compare has no timestamp",
-                        "Compare the group's next records manually, then use acceptUnknown");
-                return;
-            }
-            Duration again = Duration.between(from, to);
-            Duration budget = cutover.settings().repeatBudget();
-            if (again.isNegative()) {
+        }
+
+        /** Records that the mirror wrote twice can make up for skipped ones, so a sufficient count needs a second sign. */
+        private boolean countIsConfirmed() {
+            return log.source.log().end() == log.target.log().end()
+                    || (resumed.isPresent()
+                            && next.isPresent()
+                            && log.precedes(resumed.get(), next.get().timestamp()));
+        }
+
+        private void skips(List<RecordStamp> skipped, String counts) {
+            String seen = resumed.map(record -> "would skip records: it resumes at " + record.describe())
+                            .orElse("nothing is left to read")
+                    + " at the target, but " + skipped.get(0).describe() + " at the source is unread" + counts;
+            String consume = "Let the group read these records at the source";
+            if (there <= log.target.log().start() && skipped.stream().allMatch(log::isExpired)) {
+                findings.unread(subject, seen + "; that record has expired", consume + ", or use acceptUnknown");
+            } else if (log.target.isCompleteFrom(0) && !skipped.stream().allMatch(log::isCopied)) {
+                findings.wrong(subject, seen, consume + ", or mirror them: the copy lacks some");
+            } else {
                 findings.wrong(
                         subject,
-                        "would skip records: it resumes at " + there.describe() + " at the target, later than "
-                                + here.get().describe() + " at the source",
-                        RESET);
-            } else if (again.compareTo(budget) > 0) {
-                findings.wrong(
-                        subject,
-                        "would reprocess " + Text.duration(again) + " of records, from " + from + "; the budget is "
-                                + Text.duration(budget),
-                        "Wait for the next checkpoint, lower offset.lag.max, or raise the budget");
+                        seen,
+                        reset().orElse(
+                                        "Reset the group at the target to an earlier offset; a larger sampleSize of both observers lets the check name it"));
             }
-            longest = again.compareTo(longest) > 0 ? again : longest;
         }
-    }
 
-    /** At the end there is nothing, which needs no reading. */
-    private static Observed<Optional<RecordStamp>> next(
-            SeenCluster cluster, TopicPartition partition, SeenLog log, long commit) {
-        if (commit >= log.end()) {
-            return Observed.present(Optional.empty());
+        private void repeats() {
+            if (resumed.isEmpty()
+                    || exact.filter(offset -> resumed.get().offset() >= offset).isPresent()) {
+                return;
+            }
+            Optional<RecordStamp> from = log.restamped ? resumed.flatMap(log::originalOf) : resumed;
+            Optional<RecordStamp> to =
+                    log.source.next(here).or(log.source.log()::lastRecord).or(log.target.log()::lastRecord);
+            if (to.isEmpty()) {
+                unknown("the group has no lag at the source, and the newest record could not be read");
+            } else if (from.isEmpty() || !from.get().hasTimestamp() || !to.get().hasTimestamp()) {
+                unknown("it skips nothing, but how much it would reprocess is unknown");
+            } else {
+                Duration again = Duration.between(
+                                from.get().timestamp(), to.get().timestamp())
+                        .abs();
+                Duration budget = cutover.settings().repeatBudget();
+                if (again.compareTo(budget) > 0) {
+                    findings.wrong(
+                            subject,
+                            "would reprocess " + Text.duration(again) + " of records, from "
+                                    + from.get().timestamp() + "; the budget is " + Text.duration(budget),
+                            reset().orElse("Let the group catch up at the source, lower offset.lag.max")
+                                    + ", or raise repeatBudget");
+                }
+                longest = again.compareTo(longest) > 0 ? again : longest;
+            }
         }
-        Optional<RecordStamp> read = cluster.records().orElse(Map.of()).get(new RecordPosition(partition, commit));
-        if (read != null) {
-            return Observed.present(read);
+
+        private void unknown(String why) {
+            boolean undated = Stream.concat(next.stream(), resumed.stream()).anyMatch(record -> !record.hasTimestamp());
+            findings.unread(
+                    subject,
+                    why
+                            + (undated ? "; a record to compare has no timestamp" : "")
+                            + (log.restamped ? "; the target's brokers may have set the timestamps" : ""),
+                    reset().map(text -> text + ", or use acceptUnknown").orElse(MirroredLog.READ_MORE));
         }
-        return Observed.unavailable(cluster.records().gaps().stream()
-                .findFirst()
-                .orElseGet(() -> new io.quorate.cluster.Gap(
-                        "record at " + partition + " from " + commit,
-                        io.quorate.cluster.Gap.Kind.NOT_ASKED,
-                        "it was not requested")));
+
+        private Optional<String> reset() {
+            return exact.filter(offset -> offset != there)
+                    .map(offset -> "Reset the group at the target to offset " + offset);
+        }
     }
 }

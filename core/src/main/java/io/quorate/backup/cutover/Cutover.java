@@ -8,6 +8,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.internal.ByPartition;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +28,7 @@ final class Cutover {
     private final List<TopicPartition> partitions;
     private final Set<TopicPartition> copies;
     private final Map<String, Map<TopicPartition, Long>> commits;
+    private final Map<TopicPartition, MirroredLog> mirrored = new HashMap<>();
 
     Cutover(SeenCluster source, SeenCluster target, CutoverSettings settings) {
         this.source = source;
@@ -42,6 +43,18 @@ final class Cutover {
                 .toList();
         this.copies = partitions.stream().map(this::copyOf).collect(Collectors.toUnmodifiableSet());
         this.commits = commitsOfGroups();
+        Map<TopicPartition, LogSample> copied = LogSample.of(target);
+        LogSample.of(source).forEach((partition, original) -> {
+            @Nullable LogSample copy = copied.get(copyOf(partition));
+            if (copy != null && moves(partition)) {
+                mirrored.put(partition, new MirroredLog(this, partition, original, copy));
+            }
+        });
+    }
+
+    /** Empty unless the log was read in both clusters. */
+    Optional<MirroredLog> mirrored(TopicPartition partition) {
+        return Optional.ofNullable(mirrored.get(partition));
     }
 
     SeenCluster source() {
@@ -148,12 +161,12 @@ final class Cutover {
                 .isPresent();
     }
 
-    /** The broker's clock stamps the records of at least one side, or nobody knows which clock does. */
-    boolean clocksDiffer(TopicPartition partition) {
-        return !Stream.of(
-                        config(source, partition.topic(), "message.timestamp.type"),
-                        config(target, targetName(partition.topic()), "message.timestamp.type"))
-                .allMatch(type -> type.filter("CreateTime"::equals).isPresent());
+    Optional<String> sourceConfig(String topic, String key) {
+        return config(source, topic, key);
+    }
+
+    Optional<String> targetConfig(String topic, String key) {
+        return config(target, targetName(topic), key);
     }
 
     private static Optional<String> config(SeenCluster cluster, String topic, String key) {

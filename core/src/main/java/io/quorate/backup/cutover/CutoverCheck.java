@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -19,13 +20,9 @@ import java.util.regex.Pattern;
  * first read both clusters with {@code CutoverObserver}. The check evaluates each {@link CutoverRule}. A rule never passes if the data that
  * it needs could not be read.
  *
- * <p>Offsets differ between the clusters, so the check compares the timestamps of the records that a group would read next on each cluster.
- * A group passes only if the target's record is not newer than the source's, and is older by at most the {@linkplain Builder#repeatBudget
- * repeat budget} (1 minute by default). The check assumes that a partition's timestamps never go backwards by more than the repeat budget.
- *
- * <p>The group also needs at least as many records left to read on the target as on the source. In a compacted or transactional topic,
- * offsets do not give the number of records, so only the timestamps are compared. If that topic has equal or out-of-order timestamps, the
- * check may not notice that a group would skip records. This class is immutable and thread-safe.
+ * <p>Offsets differ between the clusters, so the check matches {@linkplain SeenCluster#samples sampled records} by checksum and timestamp,
+ * and compares counts. If that decides nothing, the rule is unknown. Between the samples, the check relies on MirrorMaker copying every
+ * record in order. This class is immutable and thread-safe.
  */
 public final class CutoverCheck {
     /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */
@@ -53,6 +50,9 @@ public final class CutoverCheck {
 
     private static final Pattern OF_MIRRORS =
             Pattern.compile("__.*|mm2-.*\\.internal|.*\\.checkpoints\\.internal|heartbeats|.*\\.heartbeats");
+
+    static final Predicate<String> DEFAULT_TOPICS =
+            OF_MIRRORS.asMatchPredicate().negate();
 
     private final CutoverSettings settings;
 
@@ -114,7 +114,8 @@ public final class CutoverCheck {
     public static final class Builder {
         private final TopicMapping mapping;
         private final Map<CutoverRule, String> accepted = new EnumMap<>(CutoverRule.class);
-        private Predicate<String> topics = name -> !OF_MIRRORS.matcher(name).matches();
+        private Predicate<String> topics = DEFAULT_TOPICS;
+        private Function<String, Optional<Duration>> history = name -> Optional.empty();
         private Predicate<String> groups = groupId -> true;
         private Set<String> mayDiffer = MAY_DIFFER;
         private Set<String> transactional = Set.of();
@@ -128,7 +129,8 @@ public final class CutoverCheck {
         }
 
         /**
-         * Selects the source topics to migrate. The default is all topics except the internal topics of Kafka and MirrorMaker.
+         * Selects the source topics to migrate. The default is all topics except the internal topics of Kafka and MirrorMaker. With the
+         * default, {@link CutoverRule#PARTITIONS_EQUAL} is unknown if a topic such as {@code device.heartbeats} may be an application's.
          *
          * @param which selects topics by their name at the source
          * @return this builder
@@ -162,13 +164,30 @@ public final class CutoverCheck {
 
         /**
          * Declares which topics receive transactional writes. Their records cannot be counted from offsets, because transaction markers
-         * also use offsets. By default, a topic is recognised as transactional only if its log ends with a transaction marker.
+         * also use offsets. By default, a topic is recognised as transactional only if the sampled offsets include a marker.
          *
          * @param names the topic names on the source
          * @return this builder
          */
         public Builder transactionalTopics(Set<String> names) {
             this.transactional = Set.copyOf(names);
+            return this;
+        }
+
+        /**
+         * Allows copies to lack old records. By default, a copy needs every record that has not expired at the source. If several calls
+         * select a topic, the last one applies.
+         *
+         * @param which selects topics by their name at the source
+         * @param age the age, by timestamp, up to which records must be at the target; must be positive
+         * @return this builder
+         * @throws IllegalArgumentException if the age is not positive
+         */
+        public Builder requiredHistory(Predicate<String> which, Duration age) {
+            Objects.requireNonNull(which, "which");
+            Optional<Duration> required = Optional.of(Durations.positive("requiredHistory", age));
+            Function<String, Optional<Duration>> others = history;
+            this.history = name -> which.test(name) ? required : others.apply(name);
             return this;
         }
 
@@ -246,6 +265,7 @@ public final class CutoverCheck {
                     mayDiffer,
                     transactional,
                     principalsLeftOut,
+                    history,
                     stableFor,
                     repeatBudget,
                     rollbackAge,

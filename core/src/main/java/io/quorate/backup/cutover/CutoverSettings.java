@@ -3,7 +3,9 @@ package io.quorate.backup.cutover;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** What the caller of a check asks for. */
@@ -14,6 +16,7 @@ record CutoverSettings(
         Set<String> mayDiffer,
         Set<String> transactional,
         Set<String> principalsLeftOut,
+        Function<String, Optional<Duration>> history,
         Duration stableFor,
         Duration repeatBudget,
         Duration rollbackAge,

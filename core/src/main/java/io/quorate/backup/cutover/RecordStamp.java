@@ -9,11 +9,20 @@ import java.time.Instant;
  *
  * @param offset the record's offset
  * @param timestamp the record's timestamp; assigned by the broker if {@code message.timestamp.type=LogAppendTime}
- * @param checksum the checksum of its key and value
+ * @param checksum the checksum of its key and value. To recognise compaction, bits 32 to 62 depend only on the key (0 if there is none),
+ *     and bit 63 is set for a tombstone
  */
 public record RecordStamp(long offset, Instant timestamp, long checksum) {
-    boolean isCopyOf(RecordStamp other) {
-        return checksum == other.checksum && timestamp.equals(other.timestamp);
+    int keyChecksum() {
+        return (int) (checksum >>> 32) & Integer.MAX_VALUE;
+    }
+
+    boolean isTombstone() {
+        return checksum < 0;
+    }
+
+    boolean hasTimestamp() {
+        return !timestamp.isBefore(Instant.EPOCH);
     }
 
     String describe() {

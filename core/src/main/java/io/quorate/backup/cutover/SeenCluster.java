@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupDescription;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +28,7 @@ public final class SeenCluster {
     private final Observed<Map<String, ConsumerGroup>> groups;
     private final Observed<Map<String, Observed<GroupDescription>>> members;
     private final Observed<Map<RecordPosition, Optional<RecordStamp>>> records;
+    private final Observed<Map<RecordPosition, List<RecordStamp>>> samples;
     private final Observed<Set<AclBinding>> acls;
     private final Observed<Map<ClientQuotaEntity, Map<String, Double>>> quotas;
 
@@ -36,6 +38,8 @@ public final class SeenCluster {
         this.groups = builder.groups.map(Map::copyOf);
         this.members = builder.members.map(Map::copyOf);
         this.records = builder.records.map(Map::copyOf);
+        this.samples = builder.samples.map(all -> all.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, run -> List.copyOf(run.getValue()))));
         this.acls = builder.acls.map(Set::copyOf);
         this.quotas = builder.quotas.map(all -> all.entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, quota -> Map.copyOf(quota.getValue()))));
@@ -78,6 +82,11 @@ public final class SeenCluster {
         return records;
     }
 
+    /** {@return runs of consecutive records, by the position from which each was read} */
+    public Observed<Map<RecordPosition, List<RecordStamp>>> samples() {
+        return samples;
+    }
+
     /** {@return the ACLs} */
     public Observed<Set<AclBinding>> acls() {
         return acls;
@@ -95,6 +104,7 @@ public final class SeenCluster {
                 .groups(groups)
                 .members(members)
                 .records(records)
+                .samples(samples)
                 .acls(acls)
                 .quotas(quotas);
     }
@@ -111,6 +121,7 @@ public final class SeenCluster {
         private Observed<Map<String, ConsumerGroup>> groups = notAsked("consumer groups");
         private Observed<Map<String, Observed<GroupDescription>>> members = notAsked("members of groups");
         private Observed<Map<RecordPosition, Optional<RecordStamp>>> records = notAsked("records at commits");
+        private Observed<Map<RecordPosition, List<RecordStamp>>> samples = notAsked("samples of records");
         private Observed<Set<AclBinding>> acls = notAsked("ACLs");
         private Observed<Map<ClientQuotaEntity, Map<String, Double>>> quotas = notAsked("quotas");
 
@@ -163,6 +174,17 @@ public final class SeenCluster {
          */
         public Builder records(Observed<Map<RecordPosition, Optional<RecordStamp>>> section) {
             this.records = section;
+            return this;
+        }
+
+        /**
+         * Sets the sampled records. If not set, they are marked as unavailable.
+         *
+         * @param section runs of consecutive records, by the position from which each was read
+         * @return this builder
+         */
+        public Builder samples(Observed<Map<RecordPosition, List<RecordStamp>>> section) {
+            this.samples = section;
             return this;
         }
 

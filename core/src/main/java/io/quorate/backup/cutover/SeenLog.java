@@ -17,11 +17,13 @@ public record SeenLog(long start, long firstEnd, long end, Observed<Optional<Rec
         return start >= end;
     }
 
+    /** Empty also if it was not read. */
+    Optional<RecordStamp> lastRecord() {
+        return last.orElse(Optional.empty());
+    }
+
     /** Known to end with a record, not with the marker of a transaction. */
     boolean endsWithRecord() {
-        return last.value()
-                .flatMap(record -> record)
-                .filter(record -> record.offset() == end - 1)
-                .isPresent();
+        return lastRecord().filter(record -> record.offset() == end - 1).isPresent();
     }
 }

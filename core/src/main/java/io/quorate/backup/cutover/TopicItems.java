@@ -5,17 +5,29 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What is said of topics: their partitions, their configs, and whether they can be written to. */
 final class TopicItems {
+    private static final String HEARTBEATS =
+            "MirrorMaker prefixes a name that ends in heartbeats with the source's alias:"
+                    + " point its clients at that name, and check it separately with TopicMapping.prefixedWith";
+
+    /** MirrorMaker's default {@code config.properties.exclude}. It overwrites or removes every other config of a copy. */
+    private static final Pattern NOT_SYNCED = Pattern.compile(
+            ".*throttled.replicas|message.timestamp.(type|difference.max.ms)|unclean.leader.election.enable|min.insync.replicas");
+
     private final Cutover cutover;
 
     TopicItems(Cutover cutover) {
@@ -34,7 +46,9 @@ final class TopicItems {
                     findings.wrong(
                             "topic " + topic.name(),
                             "topic " + name + " was not found at the target",
-                            "Check MirrorMaker's topic filter, and that the principal may describe " + name);
+                            name.equals(topic.name()) && name.endsWith("heartbeats")
+                                    ? HEARTBEATS
+                                    : "Check MirrorMaker's topic filter, and that the principal may describe " + name);
                 } else if (copy.get().partitionCount() != topic.partitionCount()) {
                     findings.wrong(
                             "topic " + topic.name(),
@@ -47,10 +61,39 @@ final class TopicItems {
                 }
             }
         }
+        List<String> leftOut = heartbeatsLeftOut();
+        leftOut.stream()
+                .filter(name -> !belongsToMirror(name))
+                .forEach(name -> findings.unread(
+                        "topic " + name,
+                        "was not checked, because it is named like MirrorMaker's heartbeats, but it may be an application's",
+                        "Select the other topics with topics(...), or use acceptUnknown. " + HEARTBEATS));
         return findings.item(
                 Text.count(cutover.topics().size(), "topic") + " with "
-                        + Text.count(cutover.partitions().size(), "partition"),
+                        + Text.count(cutover.partitions().size(), "partition")
+                        + (leftOut.isEmpty() ? "" : "; left out as MirrorMaker's own: " + Text.list(leftOut)),
                 cutover.settings().accepted());
+    }
+
+    private Stream<String> sourceTopics() {
+        return cutover.source().state().topics().orElse(Map.of()).keySet().stream();
+    }
+
+    private List<String> heartbeatsLeftOut() {
+        return cutover.settings().topics().equals(CutoverCheck.DEFAULT_TOPICS)
+                ? sourceTopics()
+                        .filter(name -> ("." + name).endsWith(".heartbeats"))
+                        .sorted()
+                        .toList()
+                : List.of();
+    }
+
+    /** A mirror that wrote heartbeats has also left internal topics with the same alias. */
+    private boolean belongsToMirror(String topic) {
+        String alias = topic.contains(".") ? Pattern.quote(topic.substring(0, topic.indexOf('.'))) : ".*";
+        return sourceTopics()
+                .anyMatch(Pattern.compile("(mm2-.*\\." + alias + "|" + alias + "\\.checkpoints)\\.internal")
+                        .asMatchPredicate());
     }
 
     CutoverItem configsEqual() {
@@ -98,9 +141,25 @@ final class TopicItems {
                         "topic " + topic,
                         key + " is " + mine.orElse("not set") + " at the source and " + other.orElse("not set")
                                 + " at the target",
-                        "Set " + key + " on " + cutover.targetName(topic) + ", or list it in configsThatMayDiffer");
+                        remedy(topic, key, here) + ", or list it in configsThatMayDiffer");
             }
         }
+    }
+
+    private String remedy(String topic, String key, ConfigSet here) {
+        String copy = cutover.targetName(topic);
+        if (here.value(key).isEmpty()) {
+            return "Remove any override of " + key + " from " + copy + " at the target";
+        }
+        if (setOnTopic(here).contains(key) || NOT_SYNCED.matcher(key).matches()) {
+            return "Set " + key + " on " + copy + " at the target";
+        }
+        String value = "=" + here.value(key).orElseThrow();
+        return "MirrorMaker removes an override from the copy, so set "
+                + InheritedConfigs.brokerKey(key)
+                        .map(name -> name + value + " on the target's brokers or ")
+                        .orElse("")
+                + key + value + " on " + topic + " at the source";
     }
 
     private static Set<String> setOnTopic(ConfigSet configs) {

@@ -98,12 +98,13 @@ class CommitRuleTest {
     }
 
     @Test
-    void timestampsOfTheBrokersClocksSayNothing() {
+    void timestampsOfTheTargetsBrokersSayNothing() {
         Move move = new Move().sourceState(Move.orders(Map.of("message.timestamp.type", "LogAppendTime")));
         Move target = new Move().targetState(Move.orders(Map.of("message.timestamp.type", "LogAppendTime")));
         Move unknown = new Move().targetState(state -> state.topicConfigs(notRead()));
 
-        assertThat(move.item(CutoverRule.COMMITS_NOT_AHEAD)).isInstanceOf(CutoverItem.Unknown.class);
+        // A copy with CreateTime keeps the timestamps that the source's brokers set.
+        assertThat(move.item(CutoverRule.COMMITS_NOT_AHEAD)).isInstanceOf(CutoverItem.Passed.class);
         assertThat(target.item(CutoverRule.COMMITS_NOT_AHEAD)).isInstanceOf(CutoverItem.Unknown.class);
         assertThat(unknown.item(CutoverRule.COMMITS_NOT_AHEAD)).isInstanceOf(CutoverItem.Unknown.class);
     }

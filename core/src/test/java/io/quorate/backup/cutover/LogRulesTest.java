@@ -97,7 +97,7 @@ class LogRulesTest {
 
         assertThat(compacted.item(CutoverRule.DRAINED).describe()).startsWith("PASS");
         assertThat(marker.item(CutoverRule.DRAINED).describe()).startsWith("PASS");
-        assertThat(cut.item(CutoverRule.DRAINED).describe()).startsWith("PASS");
+        assertThat(cut.item(CutoverRule.DRAINED).describe()).startsWith("UNKNOWN");
     }
 
     @Test

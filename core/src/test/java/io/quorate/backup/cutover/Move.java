@@ -113,6 +113,7 @@ final class Move {
                 .groups(side.groups())
                 .members(side.members())
                 .records(side.records())
+                .samples(side.samples())
                 .acls(side.acls())
                 .quotas(side.quotas())
                 .build();

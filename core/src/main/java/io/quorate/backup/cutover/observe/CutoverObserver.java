@@ -3,7 +3,6 @@ package io.quorate.backup.cutover.observe;
 
 import io.quorate.backup.cutover.CutoverCheck;
 import io.quorate.backup.cutover.RecordPosition;
-import io.quorate.backup.cutover.RecordStamp;
 import io.quorate.backup.cutover.SeenCluster;
 import io.quorate.backup.cutover.SeenLogs;
 import io.quorate.cluster.ClusterState;
@@ -25,7 +24,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -39,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one cluster for a {@link CutoverCheck}, which decides whether clients can switch from a source cluster to its mirror. The observer
  * reads topics and configs, two samples of all log end offsets, groups (including their committed offsets and members), ACLs, quotas, and
- * the timestamps of the records that groups will read next. It changes nothing in the cluster.
+ * samples of the records. It changes nothing in the cluster.
  *
- * <p>Reading timestamps requires a consumer, which fetches one record per partition and one per committed offset. Only the timestamp and a
+ * <p>Reading records requires a consumer; {@link Builder#sampleSize} sets how many it fetches. Only the timestamp and a
  * checksum of each record are kept, not its contents. Reading quotas needs Kafka 2.6 or later.
  *
  * <p>This class is not thread-safe, because the consumer is not. The caller owns the {@code Admin} and the consumer and closes them.
@@ -56,6 +54,7 @@ public final class CutoverObserver {
     private final Predicate<String> groups;
     private final Duration settle;
     private final Duration callTimeout;
+    private final int sampleSize;
     private final Time time;
     private final boolean assumeVisible;
 
@@ -66,6 +65,7 @@ public final class CutoverObserver {
         this.groups = builder.groups;
         this.settle = builder.settle;
         this.callTimeout = builder.callTimeout;
+        this.sampleSize = builder.sampleSize;
         this.time = builder.time;
         this.assumeVisible = builder.assumeVisible;
     }
@@ -118,7 +118,12 @@ public final class CutoverObserver {
         Duration between = Duration.ofNanos(time.nanos() - lookedAt);
         RecordReader records = new RecordReader(consumer, time, callTimeout);
         SeenLogs seenLogs = new SeenLogs(between, logs.again(before, starts, records));
-        return seen.logs(seenLogs).records(next(seenGroups, seenLogs, records)).build();
+        List<RecordPosition> commits = commits(seenGroups);
+        var read = seenLogs.partitions().orElse(Map.of());
+        return seen.logs(seenLogs)
+                .records(records.next(commits, read))
+                .samples(records.samples(commits, read, sampleSize))
+                .build();
     }
 
     /** Workers of Connect, MirrorMaker's own among them, are in groups that read nothing: they need not stop. */
@@ -147,14 +152,13 @@ public final class CutoverObserver {
         return all;
     }
 
-    private Observed<Map<RecordPosition, Optional<RecordStamp>>> next(
-            Observed<Map<String, ConsumerGroup>> seenGroups, SeenLogs logs, RecordReader records) {
+    private static List<RecordPosition> commits(Observed<Map<String, ConsumerGroup>> seenGroups) {
         Set<RecordPosition> commits = new HashSet<>();
         seenGroups.orElse(Map.of()).values().forEach(group -> group.partitions()
                 .orElse(Map.of())
                 .forEach((partition, one) ->
                         one.commit().ifPresent(commit -> commits.add(new RecordPosition(partition, commit.offset())))));
-        return records.next(List.copyOf(commits), logs.partitions().orElse(Map.of()));
+        return List.copyOf(commits);
     }
 
     private void pause(Duration left) {
@@ -169,6 +173,7 @@ public final class CutoverObserver {
         private Predicate<String> groups = groupId -> true;
         private Duration settle = Duration.ofSeconds(5);
         private Duration callTimeout = Duration.ofSeconds(10);
+        private int sampleSize = 200_000;
         private Time time = Time.system();
         private boolean assumeVisible;
 
@@ -225,7 +230,7 @@ public final class CutoverObserver {
         }
 
         /**
-         * Sets the timeout of each call, and of each read of up to 100 records. Default: 10 s.
+         * Sets the timeout of each call, and of each read from up to 100 partitions. Default: 10 s.
          *
          * @param timeout the timeout; must be positive
          * @return this builder
@@ -233,6 +238,23 @@ public final class CutoverObserver {
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.positive("callTimeout", timeout);
+            return this;
+        }
+
+        /**
+         * Sets how many records are read for comparison. They are divided equally among the start, middle and end of each log and each
+         * committed offset, with at least 16 for each. A larger sample leaves fewer rules unknown, but takes more time and heap. Default:
+         * 200,000.
+         *
+         * @param records the number of records for the whole cluster; must be positive
+         * @return this builder
+         * @throws IllegalArgumentException if it is not positive
+         */
+        public Builder sampleSize(int records) {
+            if (records < 1) {
+                throw new IllegalArgumentException("sampleSize must be at least 1, not " + records);
+            }
+            this.sampleSize = records;
             return this;
         }
 

@@ -11,19 +11,24 @@ import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Finds single records: the last of a log, and the one that a group reads next. */
+/** Reads the last record of a log, the one that a group reads next, and samples. */
 final class RecordReader {
     /** A log may end with markers of transactions, and compaction may leave holes: the search goes back so far. */
     private static final long[] BACK = {1, 16, 256, 4096};
 
     private static final int CHUNK = 100;
+    private static final int SHORTEST_RUN = 16;
 
     private final @Nullable Consumer<byte[], byte[]> consumer;
     private final Time time;
@@ -46,7 +51,10 @@ final class RecordReader {
             Map<TopicPartition, Range> tails = new HashMap<>();
             open.forEach((partition, log) ->
                     tails.put(partition, new Range(Math.max(log.from(), log.end() - back), log.end())));
-            scan(tails, RecordScan.Wanted.LAST).forEach((partition, seen) -> {
+            scan(tails, Integer.MAX_VALUE).forEach((partition, run) -> {
+                Observed<Optional<RecordStamp>> seen = run.isComplete()
+                        ? Observed.present(run.orElseThrow().stream().reduce((earlier, later) -> later))
+                        : Observed.unavailable(run.gaps().get(0));
                 boolean whole = tails.getOrDefault(partition, new Range(0, 0)).equals(logs.get(partition));
                 if (seen.value().isEmpty() || seen.value().get().isPresent() || whole) {
                     found.put(partition, seen);
@@ -67,6 +75,34 @@ final class RecordReader {
     Observed<Map<RecordPosition, Optional<RecordStamp>>> next(
             List<RecordPosition> positions, Map<TopicPartition, SeenLog> logs) {
         Map<RecordPosition, Optional<RecordStamp>> found = new HashMap<>();
+        Observed<Map<RecordPosition, List<RecordStamp>>> runs = runs(positions, logs, 1);
+        runs.orElse(Map.of())
+                .forEach((position, run) -> found.put(position, run.stream().findFirst()));
+        return Observed.of(found, runs.gaps());
+    }
+
+    /** About {@code size} records in all, from the start, middle and end of each log, and around each commit. */
+    Observed<Map<RecordPosition, List<RecordStamp>>> samples(
+            List<RecordPosition> commits, Map<TopicPartition, SeenLog> logs, int size) {
+        Map<TopicPartition, SeenLog> readable = new HashMap<>(logs);
+        readable.values().removeIf(log -> log.last().orElse(Optional.empty()).isEmpty());
+        List<RecordPosition> centres = new ArrayList<>(commits);
+        centres.removeIf(commit -> !readable.containsKey(commit.partition()));
+        readable.forEach((partition, log) -> LongStream.of(log.start(), (log.start() + log.end()) / 2, log.end())
+                .forEach(offset -> centres.add(new RecordPosition(partition, offset))));
+        int length = Math.max(SHORTEST_RUN, size / Math.max(1, centres.size()));
+        Set<RecordPosition> starts = new HashSet<>();
+        for (RecordPosition centre : centres) {
+            SeenLog log = Objects.requireNonNull(readable.get(centre.partition()));
+            long from = Math.min(centre.offset() - length / 2, log.end() - length);
+            starts.add(new RecordPosition(centre.partition(), Math.max(log.start(), from)));
+        }
+        return runs(List.copyOf(starts), readable, length);
+    }
+
+    private Observed<Map<RecordPosition, List<RecordStamp>>> runs(
+            List<RecordPosition> positions, Map<TopicPartition, SeenLog> logs, int length) {
+        Map<RecordPosition, List<RecordStamp>> found = new HashMap<>();
         List<Gap> gaps = new ArrayList<>();
         List<RecordPosition> open = new ArrayList<>(positions);
         open.removeIf(position -> {
@@ -85,20 +121,21 @@ final class RecordReader {
                     ranges.put(partition, new Range(Math.max(log.start(), position.offset()), log.end()));
                 }
             });
-            scan(ranges, RecordScan.Wanted.FIRST).forEach((partition, seen) -> {
+            scan(ranges, length).forEach((partition, seen) -> {
                 gaps.addAll(seen.gaps());
                 @Nullable RecordPosition position = round.get(partition);
                 if (position != null) {
-                    seen.value().ifPresent(record -> found.put(position, record));
+                    seen.value()
+                            .filter(run -> seen.isComplete() || !run.isEmpty())
+                            .ifPresent(run -> found.put(position, run));
                 }
             });
         }
         return Observed.of(found, gaps);
     }
 
-    private Map<TopicPartition, Observed<Optional<RecordStamp>>> scan(
-            Map<TopicPartition, Range> ranges, RecordScan.Wanted wanted) {
-        Map<TopicPartition, Observed<Optional<RecordStamp>>> found = new HashMap<>();
+    private Map<TopicPartition, Observed<List<RecordStamp>>> scan(Map<TopicPartition, Range> ranges, int limit) {
+        Map<TopicPartition, Observed<List<RecordStamp>>> found = new HashMap<>();
         List<TopicPartition> inOrder =
                 ranges.keySet().stream().sorted(ByPartition.ORDER).toList();
         for (int from = 0; from < inOrder.size(); from += CHUNK) {
@@ -111,7 +148,7 @@ final class RecordReader {
                         Observed.unavailable(new Gap(
                                 "records of " + partition, Gap.Kind.NOT_ASKED, "the observer has no consumer"))));
             } else {
-                found.putAll(new RecordScan(consumer, time, wanted).run(part, timeout));
+                found.putAll(new RecordScan(consumer, time, limit).run(part, timeout));
             }
         }
         return found;

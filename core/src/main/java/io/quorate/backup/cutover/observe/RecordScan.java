@@ -10,10 +10,11 @@ import io.quorate.time.Time;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -29,26 +30,21 @@ final class RecordScan {
 
     private final Consumer<byte[], byte[]> consumer;
     private final Time time;
-    private final Wanted wanted;
-    private final Map<TopicPartition, Optional<RecordStamp>> kept = new HashMap<>();
+    private final int limit;
+    private final Map<TopicPartition, List<RecordStamp>> kept = new HashMap<>();
     private final Map<TopicPartition, RecordReader.Range> open = new HashMap<>();
 
-    RecordScan(Consumer<byte[], byte[]> consumer, Time time, Wanted wanted) {
+    RecordScan(Consumer<byte[], byte[]> consumer, Time time, int limit) {
         this.consumer = consumer;
         this.time = time;
-        this.wanted = wanted;
+        this.limit = limit;
     }
 
-    /** Which record of the part. */
-    enum Wanted {
-        FIRST,
-        LAST
-    }
-
-    Map<TopicPartition, Observed<Optional<RecordStamp>>> run(
+    /** Reads up to {@code limit} records of each part. A read that ends early is partial. */
+    Map<TopicPartition, Observed<List<RecordStamp>>> run(
             Map<TopicPartition, RecordReader.Range> parts, Duration timeout) {
         parts.forEach((partition, range) -> {
-            kept.put(partition, Optional.empty());
+            kept.put(partition, new ArrayList<>());
             if (range.from() < range.end()) {
                 open.put(partition, range);
             }
@@ -63,17 +59,19 @@ final class RecordScan {
         } finally {
             consumer.unsubscribe();
         }
-        Map<TopicPartition, Observed<Optional<RecordStamp>>> found = new HashMap<>();
+        Map<TopicPartition, Observed<List<RecordStamp>>> found = new HashMap<>();
         kept.forEach((partition, record) -> found.put(partition, Observed.present(record)));
         for (Map.Entry<TopicPartition, RecordReader.Range> one : open.entrySet()) {
             String subject =
                     "records of " + one.getKey() + " before " + one.getValue().end();
             found.put(
                     one.getKey(),
-                    Observed.unavailable(
-                            failure == null
-                                    ? new Gap(subject, Gap.Kind.UNREACHABLE, "not read within " + timeout)
-                                    : AdminErrors.gap(subject, failure)));
+                    Observed.of(
+                            kept.getOrDefault(one.getKey(), List.of()),
+                            List.of(
+                                    failure == null
+                                            ? new Gap(subject, Gap.Kind.UNREACHABLE, "not read within " + timeout)
+                                            : AdminErrors.gap(subject, failure))));
         }
         return found;
     }
@@ -89,7 +87,8 @@ final class RecordScan {
             ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
             for (TopicPartition partition : List.copyOf(open.keySet())) {
                 RecordReader.Range range = open.get(partition);
-                if (range != null && (take(records.records(partition), range.end()) || isAt(partition, range.end()))) {
+                if (range != null
+                        && (take(partition, records.records(partition), range.end()) || isAt(partition, range.end()))) {
                     open.remove(partition);
                     consumer.pause(List.of(partition));
                 }
@@ -98,18 +97,15 @@ final class RecordScan {
     }
 
     /** Returns whether no other record of the partition is wanted. */
-    private boolean take(List<ConsumerRecord<byte[], byte[]>> records, long end) {
+    private boolean take(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records, long end) {
+        List<RecordStamp> run = Objects.requireNonNull(kept.get(partition));
         for (ConsumerRecord<byte[], byte[]> record : records) {
             if (record.offset() >= end) {
                 return true;
             }
-            kept.put(
-                    new TopicPartition(record.topic(), record.partition()),
-                    Optional.of(new RecordStamp(
-                            record.offset(),
-                            Instant.ofEpochMilli(record.timestamp()),
-                            checksum(record.key(), record.value()))));
-            if (wanted == Wanted.FIRST) {
+            run.add(new RecordStamp(
+                    record.offset(), Instant.ofEpochMilli(record.timestamp()), checksum(record.key(), record.value())));
+            if (run.size() >= limit) {
                 return true;
             }
         }
@@ -121,7 +117,13 @@ final class RecordScan {
         return consumer.position(partition, POLL) >= end;
     }
 
+    /** {@link RecordStamp} describes the bits. */
     private static long checksum(byte @Nullable [] key, byte @Nullable [] value) {
+        long ofKey = key == null ? 0 : crc(key, null) & Integer.MAX_VALUE;
+        return (value == null ? Long.MIN_VALUE : 0) | (ofKey << 32) | crc(key, value);
+    }
+
+    private static long crc(byte @Nullable [] key, byte @Nullable [] value) {
         CRC32C crc = new CRC32C();
         for (byte @Nullable [] part : new byte @Nullable [][] {key, value}) {
             int length = part == null ? -1 : part.length;

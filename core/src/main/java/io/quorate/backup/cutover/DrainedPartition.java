@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.cutover;
+
+import io.quorate.internal.text.Text;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** Decides whether the copy of one partition has the source's last record, and its history. */
+final class DrainedPartition {
+    private static final String MIRROR_AGAIN =
+            "Give the target the source's retention, delete the copy, and mirror only this topic again"
+                    + " under a new source alias; if you want a shorter history, set requiredHistory";
+
+    private final Cutover cutover;
+    private final TopicPartition partition;
+    private final MirroredLog log;
+    private final SeenLog source;
+    private final SeenLog target;
+    private final Findings findings;
+
+    DrainedPartition(Cutover cutover, TopicPartition partition, MirroredLog log, Findings findings) {
+        this.cutover = cutover;
+        this.partition = partition;
+        this.log = log;
+        this.source = log.source.log();
+        this.target = log.target.log();
+        this.findings = findings;
+    }
+
+    /** Returns whether records could be counted. */
+    boolean judge() {
+        if (source.isEmpty() || !endsMatch()) {
+            return false;
+        }
+        List<RecordStamp> suspected = suspected();
+        // A restarted mirror may have written them again further on, unless the copy is too short for that.
+        List<RecordStamp> lost = suspected.stream()
+                .filter(record -> log.target.isCompleteFrom(0)
+                        || (log.countable && record.offset() < source.end() - log.target.length()))
+                .toList();
+        if (!lost.isEmpty()) {
+            report(lost);
+        } else if (isComplete()) {
+            return true;
+        } else if (log.countable
+                && target.start() == 0
+                && target.end() < log.source.length()
+                && cutover.settings().history().apply(partition.topic()).isEmpty()) {
+            findings.wrong(
+                    partition.toString(),
+                    Text.count(target.end(), "record") + " at the target, " + log.source.length() + " at the source",
+                    "If the topic has transactions, list it in transactionalTopics. Otherwise records were lost. "
+                            + MIRROR_AGAIN);
+        } else if (!suspected.isEmpty()) {
+            findings.unread(
+                    partition.toString(),
+                    "the copy has probably lost unexpired records, such as "
+                            + suspected.get(0).describe() + " at the source: " + starts(),
+                    MirroredLog.READ_MORE);
+        } else if (!startsEarlyEnough()) {
+            findings.unread(
+                    partition.toString(),
+                    "the samples do not show that the copy has all unexpired records: " + starts(),
+                    MirroredLog.READ_MORE);
+        }
+        return log.countable && log.target.length() >= log.source.length();
+    }
+
+    private boolean isComplete() {
+        return log.source.isCompleteFrom(0) && log.target.isCompleteFrom(0);
+    }
+
+    private boolean endsMatch() {
+        if (source.last().value().isEmpty() || target.last().value().isEmpty()) {
+            findings.unread(
+                    "last record of " + partition,
+                    Gaps.describe((source.last().value().isEmpty() ? source : target)
+                            .last()
+                            .gaps()),
+                    "Give the observer of each cluster a consumer");
+        }
+        // Transaction markers and aborted records are not copied.
+        if (log.source.isCompleteFrom(0) && log.source.next(0).isEmpty()) {
+            return false;
+        }
+        if (target.end() == 0) {
+            findings.wrong(
+                    partition.toString(),
+                    "the target partition is empty, but the source ends at offset " + source.end(),
+                    "Let MirrorMaker catch up");
+            return false;
+        }
+        if (source.lastRecord().isEmpty() || target.last().value().isEmpty()) {
+            return false;
+        }
+        RecordStamp last = source.lastRecord().orElseThrow();
+        if (target.isEmpty() || (target.lastRecord().isEmpty() && log.isExpired(last))) {
+            return true;
+        }
+        if (target.lastRecord().filter(copy -> log.same(last, copy)).isEmpty()) {
+            findings.wrong(
+                    partition.toString(),
+                    "its last record at the source is " + last.describe() + ", at the target "
+                            + target.lastRecord().map(RecordStamp::describe).orElse("there is none"),
+                    "Let MirrorMaker catch up, and do not produce to the target until the check passes");
+            return false;
+        }
+        boolean counted = isComplete()
+                ? !log.restamped || log.source.all().size() >= log.target.all().size()
+                : log.countable && !log.restamped;
+        if (!log.isUnique(last) && !counted && source.end() != target.end()) {
+            findings.unread(
+                    partition.toString(),
+                    "its last record equals earlier ones, so it does not show that the mirror has caught up",
+                    "Check that MirrorMaker has no lag, then use acceptUnknown");
+        }
+        return true;
+    }
+
+    /** The sampled records that the copy should have, and that are missing where they belong. */
+    private List<RecordStamp> suspected() {
+        List<RecordStamp> unseen = log.missing(
+                log.source.all().stream()
+                        .filter(record -> !log.isExpired(record))
+                        .toList(),
+                log.target.all());
+        if (log.target.isCompleteFrom(0)) {
+            return unseen;
+        }
+        Optional<RecordStamp> first = log.target.next(0);
+        boolean cut = target.start() > 0;
+        long copiedFrom = first.flatMap(log::originalOf)
+                .map(RecordStamp::offset)
+                .orElse(cut && log.countable ? source.end() - log.target.length() : 0);
+        return unseen.stream()
+                .filter(record -> record.offset() < copiedFrom
+                        || (cut
+                                && first.isPresent()
+                                && log.precedes(record, first.get().timestamp())))
+                .toList();
+    }
+
+    private void report(List<RecordStamp> lost) {
+        String seen = "the copy lacks " + (isComplete() ? "" : "at least ") + Text.count(lost.size(), "record")
+                + ", from " + lost.get(0).describe() + " at the source; " + starts();
+        String topic = partition.topic();
+        long limit =
+                Long.parseLong(cutover.sourceConfig(topic, "retention.bytes").orElse("-1"));
+        long copiedFrom = log.target
+                .next(0)
+                .flatMap(log::originalOf)
+                .map(RecordStamp::offset)
+                .orElse(source.end());
+        // Kafka deletes whole segments, so with equal limits either log may keep more than the other.
+        if (limit >= 0
+                && target.start() > 0
+                && !target.isEmpty()
+                && lost.get(lost.size() - 1).offset() < copiedFrom
+                && Stream.of("retention.bytes", "retention.ms")
+                        .allMatch(key -> cutover.sourceConfig(topic, key).equals(cutover.targetConfig(topic, key)))) {
+            findings.unread(
+                    partition.toString(),
+                    seen + "; either they exceed retention.bytes at the source too, or the copy takes more space",
+                    "If you can do without them, set requiredHistory or use acceptUnknown; otherwise raise retention.bytes at the source,"
+                            + " delete the copy, and mirror only this topic again under a new source alias");
+        } else {
+            String first = (target.isEmpty() ? "Check that MirrorMaker has caught up. " : "")
+                    + (log.source.skipsOffsets()
+                            ? "Check that the consumers have MirrorMaker's isolation.level. "
+                            : "");
+            findings.wrong(partition.toString(), seen, first + MIRROR_AGAIN);
+        }
+    }
+
+    private String starts() {
+        return "the source starts at " + start(log.source) + ", the copy at " + start(log.target);
+    }
+
+    private static String start(LogSample sample) {
+        return sample.next(0)
+                .map(RecordStamp::describe)
+                .orElse("offset " + sample.log().start());
+    }
+
+    private boolean startsEarlyEnough() {
+        Optional<RecordStamp> needed = log.source.from(0).stream()
+                .filter(record -> !log.isExpired(record) && !log.isCompacted(record))
+                .findFirst();
+        if (needed.flatMap(log::copyOf).isPresent() || (needed.isEmpty() && log.source.isCompleteFrom(0))) {
+            return true;
+        }
+        boolean longEnough = log.target.length() >= log.source.length();
+        Optional<RecordStamp> original = log.source.next(0);
+        Optional<RecordStamp> copy = log.target.next(0);
+        if (longEnough && source.end() == target.end()) {
+            return true;
+        }
+        if (original.isEmpty() || copy.isEmpty()) {
+            return target.isEmpty()
+                    ? source.lastRecord().filter(log::followsOnlyExpiredRecords).isPresent()
+                    : target.start() == 0
+                            && (longEnough || cutover.source().samples().value().isEmpty());
+        }
+        if (target.start() == 0 && (log.same(original.get(), copy.get()) || (longEnough && source.start() > 0))) {
+            return true;
+        }
+        return (needed.isEmpty() && log.followsOnlyExpiredRecords(copy.get()))
+                || ((longEnough || !log.countable)
+                        && log.precedes(copy.get(), original.get().timestamp()));
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.cutover;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+
+/** The records that were read from one log, and the offset ranges in which there are no others. */
+final class LogSample {
+    private final SeenLog log;
+    private final NavigableMap<Long, RecordStamp> records = new TreeMap<>();
+    private final NavigableMap<Long, Long> ranges = new TreeMap<>();
+    private boolean skipsOffsets;
+
+    private LogSample(SeenLog log) {
+        this.log = log;
+        log.last().value().ifPresent(last -> {
+            last.ifPresent(record -> records.put(record.offset(), record));
+            ranges.put(last.map(RecordStamp::offset).orElse(log.start()), log.end());
+        });
+    }
+
+    static Map<TopicPartition, LogSample> of(SeenCluster cluster) {
+        Map<TopicPartition, LogSample> all = new HashMap<>();
+        cluster.logs()
+                .partitions()
+                .orElse(Map.of())
+                .forEach((partition, log) -> all.put(partition, new LogSample(log)));
+        Map<RecordPosition, List<RecordStamp>> runs =
+                new HashMap<>(cluster.samples().orElse(Map.of()));
+        runs.values().removeIf(List::isEmpty);
+        cluster.records()
+                .orElse(Map.of())
+                .forEach((at, next) -> next.ifPresent(one -> runs.putIfAbsent(at, List.of(one))));
+        runs.forEach(
+                (at, run) -> Optional.ofNullable(all.get(at.partition())).ifPresent(log -> log.add(at.offset(), run)));
+        return all;
+    }
+
+    private void add(long from, List<RecordStamp> run) {
+        long until = run.get(run.size() - 1).offset() + 1;
+        run.forEach(record -> records.put(record.offset(), record));
+        ranges.merge(from, until, Math::max);
+        skipsOffsets |= until - Math.max(from, log.start()) > run.size();
+    }
+
+    SeenLog log() {
+        return log;
+    }
+
+    long length() {
+        return log.end() - log.start();
+    }
+
+    boolean skipsOffsets() {
+        return skipsOffsets;
+    }
+
+    List<RecordStamp> all() {
+        return List.copyOf(records.values());
+    }
+
+    /** The records from an offset up to the first one that was not read. */
+    List<RecordStamp> from(long offset) {
+        return List.copyOf(records.subMap(offset, readUntil(offset)).values());
+    }
+
+    Optional<RecordStamp> next(long offset) {
+        return Optional.ofNullable(records.ceilingEntry(offset))
+                .map(Map.Entry::getValue)
+                .filter(record -> record.offset() < readUntil(offset));
+    }
+
+    boolean isCompleteFrom(long offset) {
+        return readUntil(offset) >= log.end();
+    }
+
+    private long readUntil(long offset) {
+        long until = Math.max(offset, log.start());
+        for (Map.Entry<Long, Long> range : ranges.entrySet()) {
+            if (range.getKey() <= until) {
+                until = Math.max(until, range.getValue());
+            }
+        }
+        return until;
+    }
+
+    /** The furthest that a timestamp lies before that of an earlier record. */
+    Duration disorder() {
+        long newest = 0;
+        long most = 0;
+        for (RecordStamp record : records.values()) {
+            newest = Math.max(newest, record.timestamp().toEpochMilli());
+            most = Math.max(most, newest - record.timestamp().toEpochMilli());
+        }
+        return Duration.ofMillis(most);
+    }
+}

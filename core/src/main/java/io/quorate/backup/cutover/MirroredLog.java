@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.cutover;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** Matches the sampled records of a partition with those of its copy. A mirror keeps their order, but repeats some after a restart. */
+final class MirroredLog {
+    static final String READ_MORE =
+            "Raise sampleSize and callTimeout of both observers, or compare the records yourself and use acceptUnknown";
+
+    /** Timestamps that go back further are taken for event times, which say nothing about a record's position. */
+    private static final Duration MAX_SKEW = Duration.ofMinutes(1);
+
+    final LogSample source;
+    final LogSample target;
+    /** The target's brokers may have replaced the timestamps. */
+    final boolean restamped;
+    /** Every offset is a record, as far as is known. */
+    final boolean countable;
+
+    private final boolean compacted;
+    private final Duration skew;
+    private final Instant requiredSince;
+    private final Instant tombstonesSince;
+    private final Map<Identity, List<RecordStamp>> originals;
+    private final Map<Identity, List<RecordStamp>> copies;
+    private final Map<Integer, Long> newestOfKey = new HashMap<>();
+    private final Set<Integer> copiedKeys = new HashSet<>();
+
+    private record Identity(long checksum, Instant timestamp) {}
+
+    MirroredLog(Cutover cutover, TopicPartition partition, LogSample source, LogSample target) {
+        this.source = source;
+        this.target = target;
+        String topic = partition.topic();
+        restamped = !cutover.targetConfig(topic, "message.timestamp.type")
+                .orElse("")
+                .equals("CreateTime");
+        countable = cutover.offsetsCountRecords(partition) && !source.skipsOffsets() && !target.skipsOffsets();
+        compacted = cutover.targetConfig(topic, "cleanup.policy").orElse("").contains("compact");
+        // The target may have deleted what expired between the two observations.
+        Instant now = Collections.max(List.of(
+                cutover.source().state().observedAt(),
+                cutover.target()
+                        .state()
+                        .observedAt()
+                        .plus(cutover.target().logs().between())));
+        boolean expires = target.log().start() > 0
+                && cutover.sourceConfig(topic, "cleanup.policy").orElse("").contains("delete");
+        requiredSince = Collections.max(List.of(
+                expires ? since(now, cutover.sourceConfig(topic, "retention.ms")) : Instant.MIN,
+                cutover.settings()
+                        .history()
+                        .apply(topic)
+                        .filter(age -> age.toSeconds() < now.getEpochSecond())
+                        .map(now::minus)
+                        .orElse(Instant.MIN)));
+        tombstonesSince = since(now, cutover.sourceConfig(topic, "delete.retention.ms"));
+        skew = Collections.max(List.of(source.disorder(), target.disorder()));
+        originals = source.all().stream().collect(Collectors.groupingBy(this::identity));
+        copies = target.all().stream().collect(Collectors.groupingBy(this::identity));
+        if (compacted) {
+            source.all().forEach(record -> newestOfKey.put(record.keyChecksum(), record.offset()));
+            target.all().forEach(record -> copiedKeys.add(record.keyChecksum()));
+        }
+    }
+
+    private static Instant since(Instant now, Optional<String> millis) {
+        return millis.map(Long::parseLong)
+                .filter(age -> age >= 0)
+                .map(now::minusMillis)
+                .orElse(Instant.MIN);
+    }
+
+    private Identity identity(RecordStamp record) {
+        return new Identity(record.checksum(), restamped ? Instant.EPOCH : record.timestamp());
+    }
+
+    boolean same(RecordStamp original, RecordStamp copy) {
+        return identity(original).equals(identity(copy));
+    }
+
+    boolean isCopied(RecordStamp original) {
+        return copies.containsKey(identity(original));
+    }
+
+    boolean isUnique(RecordStamp record) {
+        return originals.getOrDefault(identity(record), List.of()).size() == 1;
+    }
+
+    /** The last copy of a record that can be told from all others. */
+    Optional<RecordStamp> copyOf(RecordStamp original) {
+        return copies.getOrDefault(identity(original), List.of()).stream()
+                .filter(copy -> isCertain(original, copy))
+                .reduce((earlier, later) -> later);
+    }
+
+    Optional<RecordStamp> originalOf(RecordStamp copy) {
+        return originals.getOrDefault(identity(copy), List.of()).stream()
+                .findFirst()
+                .filter(original -> isCertain(original, copy));
+    }
+
+    /** A value may recur outside the sample, so without timestamps the following records must match too. */
+    private boolean isCertain(RecordStamp original, RecordStamp copy) {
+        return isUnique(original)
+                && (!restamped
+                        || source.isCompleteFrom(0)
+                        || source.next(original.offset() + 1)
+                                .map(this::identity)
+                                .equals(target.next(copy.offset() + 1).map(this::identity)));
+    }
+
+    /** The originals that are not among the candidates. Equal records are counted. */
+    List<RecordStamp> missing(List<RecordStamp> wanted, List<RecordStamp> candidates) {
+        Map<Identity, Integer> left = new HashMap<>();
+        candidates.forEach(copy -> left.merge(identity(copy), 1, Integer::sum));
+        List<RecordStamp> missing = new ArrayList<>();
+        for (int i = wanted.size() - 1; i >= 0; i--) {
+            RecordStamp record = wanted.get(i);
+            if (left.merge(identity(record), -1, Integer::sum) < 0 && !mayBeCompacted(record)) {
+                missing.add(record);
+            }
+        }
+        Collections.reverse(missing);
+        return missing;
+    }
+
+    /** Older than the source's retention, or than the history that the caller requires. */
+    boolean isExpired(RecordStamp record) {
+        return record.hasTimestamp() && record.timestamp().isBefore(requiredSince);
+    }
+
+    /** Compaction explains why the record was not seen at the target. */
+    boolean isCompacted(RecordStamp record) {
+        int key = record.keyChecksum();
+        return mayLackCopy(record)
+                && key != 0
+                && (newestOfKey.getOrDefault(key, 0L) > record.offset()
+                        || (record.isTombstone()
+                                && record.timestamp().isBefore(tombstonesSince)
+                                && !copiedKeys.contains(key)));
+    }
+
+    /** Also true if a newer record with its key may be among those that were not read. */
+    boolean mayBeCompacted(RecordStamp record) {
+        return isCompacted(record) || (mayLackCopy(record) && !source.isCompleteFrom(record.offset()));
+    }
+
+    private boolean mayLackCopy(RecordStamp record) {
+        return compacted
+                && copies.getOrDefault(identity(record), List.of()).size()
+                        < originals.getOrDefault(identity(record), List.of()).size();
+    }
+
+    /** Whether timestamps show that a record precedes those of a time: they must rise in both samples, apart from a small skew. */
+    boolean precedes(RecordStamp record, Instant time) {
+        return !restamped
+                && record.hasTimestamp()
+                && skew.compareTo(MAX_SKEW) <= 0
+                && record.timestamp().plus(skew).isBefore(time);
+    }
+
+    boolean followsOnlyExpiredRecords(RecordStamp copy) {
+        return precedes(copy, requiredSince);
+    }
+}
