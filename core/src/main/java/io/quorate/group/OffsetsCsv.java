@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ import org.apache.kafka.common.TopicPartition;
  * text, such as a spreadsheet's caption, which is skipped. However, if that line could be a damaged data row, the file is rejected, so that
  * no offset is silently dropped. For example, in a file without a header, {@code Offsets before the upgrade} is skipped. A single word such
  * as {@code orders}, or text with a number such as {@code orders 0 42}, counts as a damaged row.
+ *
+ * <p>A file that names groups must name one on every row, so merged cells are rejected. Only in a file without a header may the first rows
+ * have a blank group: they belong to the group with an empty id, which old clients can use.
  */
 public final class OffsetsCsv {
     private static final Pattern PLAIN = Pattern.compile("[\\w.-]+");
@@ -88,6 +92,7 @@ public final class OffsetsCsv {
      */
     public static String of(List<ResetPlan> plans) {
         return plans.stream()
+                .sorted(Comparator.comparing(plan -> !isBlank(plan.request().groupId())))
                 .map(plan -> lines(plan, quoted(plan.request().groupId()) + ","))
                 .collect(Collectors.joining());
     }
@@ -121,6 +126,8 @@ public final class OffsetsCsv {
                     .findFirst();
             int headerLine = header.map(CsvReader.Line::number).orElse(0);
             Optional<OffsetColumns> layout = Optional.empty();
+            boolean named = false;
+            int blankLine = 0;
             for (var row = reader.next(); row != null && problems.size() < SHOWN; row = reader.next()) {
                 int line = row.number();
                 if (layout.isEmpty()) {
@@ -142,6 +149,19 @@ public final class OffsetsCsv {
                         : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset"
                                 + separator(String.join(",", row.fields())));
                 problem.ifPresent(text -> problems.add("line " + line + ": " + text));
+                if (cells.size() == 4) {
+                    boolean blank = isBlank(cells.get(0));
+                    named |= !blank;
+                    if (blank && blankLine == 0 && (named || header.isPresent())) {
+                        blankLine = line;
+                    }
+                }
+            }
+            if (named && blankLine > 0) {
+                problems.add(
+                        0,
+                        "line " + blankLine + ": the group is blank; unmerge the cells, and name the group on every"
+                                + " row (if its id is really empty, put its rows first in a file without a header)");
             }
             if (header.isPresent() && groups.isEmpty() && problems.isEmpty()) {
                 problems.add("line " + headerLine + ": no offsets follow the header");
@@ -153,6 +173,10 @@ public final class OffsetsCsv {
         Map<String, ResetTarget.Offsets> targets = new TreeMap<>();
         groups.forEach((group, offsets) -> targets.put(group, new ResetTarget.Offsets(offsets)));
         return Collections.unmodifiableMap(targets);
+    }
+
+    private static boolean isBlank(String group) {
+        return group.replace('\u00A0', ' ').isBlank();
     }
 
     /** Names what stands between the last two numbers of a row, unless it is a comma. */

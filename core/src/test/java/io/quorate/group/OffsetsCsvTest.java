@@ -96,6 +96,27 @@ class OffsetsCsvTest {
         assertThatThrownBy(() -> OffsetsCsv.read(file, "g")).hasMessageContaining("a.csv: line ");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Group,Topic,Partition,Offset\r\ng,orders,0,10\r\n,orders,1,20\r\n,orders,2,30",
+                "Topic;Partition;Offset;Group\n\norders;0;10;\norders;1;20;g",
+                "g,orders,0,10\nh,orders,0,10\n\"\",orders,1,20",
+                ",orders,0,10\ng,orders,1,20\n\u00A0,orders,2,30"
+            })
+    void mergedGroupCellsAreRefused(String text, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.csv"), text);
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file, "g")).hasMessageContaining("line 3: the group is blank");
+        assertThatThrownBy(() -> OffsetsCsv.read(file)).hasMessageContaining("line 3: the group is blank");
+    }
+
+    @Test
+    void theGroupWithAnEmptyIdIsExportedFirst() {
+        assertThat(OffsetsCsv.of(List.of(plan("g", List.of()), plan("", List.of()))))
+                .isEqualTo("\"\",orders,0,7\ng,orders,0,7\n");
+    }
+
     @Test
     void blankLinesSpacesAndWindowsLineEndsDoNoHarm(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("a.csv"), "\r\n\"orders\", 0 ,7\r\n\r\n");
