@@ -261,6 +261,9 @@ public final class Quorate implements AutoCloseable {
     public ClusterBackup backup() {
         ClusterExport.Builder export =
                 ClusterExport.builder(admin).callTimeout(callTimeout).time(time);
+        if (records != null) {
+            export.checkWith(records);
+        }
         return (assumeVisible ? export.assumeAllTopicsVisible() : export)
                 .build()
                 .observe();
@@ -270,6 +273,9 @@ public final class Quorate implements AutoCloseable {
     public ClusterRestore restore() {
         ClusterRestore.Builder restore =
                 ClusterRestore.builder(admin).callTimeout(callTimeout).time(time);
+        if (records != null) {
+            restore.checkWith(records);
+        }
         return (assumeVisible ? restore.assumeAllTopicsVisible() : restore).build();
     }
 

@@ -13,7 +13,9 @@ import java.util.Optional;
  * @param recordTime the highest timestamp among all records at or before the committed offset. If timestamps never decrease, this is the
  *     timestamp of the record at that offset, or of the last record if the offset is the log end offset. A lookup by this timestamp never
  *     returns an offset beyond the committed offset. If a group resumes from the timestamp, the group may therefore repeat records but
- *     skips none. The value is empty if the log was empty, the offset was out of range, or timestamps were not requested
+ *     skips none. The value is empty if the log was empty, the offset was out of range, or timestamps were not requested. If the highest
+ *     timestamp may belong to a transaction marker or an aborted record, which mirrors do not copy, and the export could read the topic, the
+ *     value is that of the next committed record or of one shortly before it
  * @param log the log's offset range when the committed offset was read; empty if not requested
  */
 public record OffsetBackup(CommittedOffset commit, Optional<Instant> recordTime, Optional<LogRange> log) {

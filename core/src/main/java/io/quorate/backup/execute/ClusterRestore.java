@@ -20,6 +20,7 @@ import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.records.Records;
 import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a backup to the same or another cluster. First create a plan, which changes nothing. Then review and apply the plan.
@@ -71,7 +73,8 @@ public final class ClusterRestore {
     private ClusterRestore(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.assumeVisible = builder.assumeVisible;
-        RestoreObserver strict = RestoreObserver.using(builder.admin, builder.callTimeout, builder.time);
+        RestoreObserver plain = RestoreObserver.using(builder.admin, builder.callTimeout, builder.time);
+        RestoreObserver strict = builder.records == null ? plain : plain.checkWith(builder.records);
         this.observer = assumeVisible ? strict.assumeAllTopicsVisible() : strict;
     }
 
@@ -231,6 +234,7 @@ public final class ClusterRestore {
         private Duration callTimeout = Duration.ofSeconds(30);
         private Time time = Time.system();
         private boolean assumeVisible;
+        private @Nullable Records records;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -267,6 +271,18 @@ public final class ClusterRestore {
          */
         public Builder assumeAllTopicsVisible() {
             this.assumeVisible = true;
+            return this;
+        }
+
+        /**
+         * Sets the record reader that is used if a lookup by timestamp finds no exact match. It recognizes harmless causes, such as
+         * compaction, which otherwise need consent. {@code Quorate.connect} sets a reader for you.
+         *
+         * @param reader a record reader for the same cluster
+         * @return this builder
+         */
+        public Builder checkWith(Records reader) {
+            this.records = Objects.requireNonNull(reader, "reader");
             return this;
         }
 

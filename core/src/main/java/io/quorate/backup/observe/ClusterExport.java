@@ -18,6 +18,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.records.Records;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -30,6 +31,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a cluster's metadata into a {@link ClusterBackup}. It changes nothing in the cluster.
@@ -55,6 +57,7 @@ public final class ClusterExport {
     private final Duration recordTimes;
     private final Time time;
     private final boolean assumeVisible;
+    private final @Nullable Records records;
 
     private ClusterExport(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
@@ -62,6 +65,7 @@ public final class ClusterExport {
         this.recordTimes = builder.recordTimes;
         this.time = builder.time;
         this.assumeVisible = builder.assumeVisible;
+        this.records = builder.records;
     }
 
     /**
@@ -114,9 +118,14 @@ public final class ClusterExport {
     private Observed<Map<String, GroupBackup>> withRecordTimes(
             ClusterState state, Observed<Map<String, GroupBackup>> groups) {
         LeaderCalls leaders = calls.leaders(state.topics().orElse(Map.of()).values());
+        boolean mayHaveMarkers = state.topics().orElse(Map.of()).containsKey("__transaction_state")
+                || !state.topics().isComplete()
+                || state.topicVisibility().gap().isPresent()
+                || !state.topics().orElse(Map.of()).containsKey("__consumer_offsets"); // a service may hide both
+        var windows = new RecordWindows(calls, mayHaveMarkers ? records : null, time);
         return recordTimes.isZero()
                 ? groups
-                : new CommittedRecords(leaders, time, recordTimes, topic -> Tiering.isTiered(state, topic))
+                : new CommittedRecords(leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic))
                         .in(
                                 groups,
                                 ids -> withGroups(state, ids::contains).groups().orElse(Map.of()));
@@ -203,6 +212,7 @@ public final class ClusterExport {
         private Duration recordTimes = Duration.ofMinutes(1);
         private Time time = Time.system();
         private boolean assumeVisible;
+        private @Nullable Records records;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -256,6 +266,18 @@ public final class ClusterExport {
          */
         public Builder assumeAllTopicsVisible() {
             this.assumeVisible = true;
+            return this;
+        }
+
+        /**
+         * Sets the record reader for topics with transactions. Without it, or without READ on the topic, the backup may save the timestamp
+         * of a transaction marker, from which a restore by timestamp could skip records. {@code Quorate.connect} sets a reader for you.
+         *
+         * @param reader a record reader for the same cluster
+         * @return this builder
+         */
+        public Builder checkWith(Records reader) {
+            this.records = Objects.requireNonNull(reader, "reader");
             return this;
         }
 

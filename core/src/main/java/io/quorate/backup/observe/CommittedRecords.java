@@ -8,7 +8,6 @@ import io.quorate.backup.observe.RecordTimes.Position;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,10 +29,14 @@ import org.apache.kafka.common.TopicPartition;
 final class CommittedRecords {
     private final LogOffsets logs;
     private final RecordTimes times;
+    private final MarkerTimes markers;
+    private final Instant deadline;
 
-    CommittedRecords(LeaderCalls leaders, Time time, Duration patience, Predicate<String> isTiered) {
+    CommittedRecords(LeaderCalls leaders, RecordWindows windows, Duration patience, Predicate<String> isTiered) {
         this.logs = new LogOffsets(leaders);
-        this.times = new RecordTimes(logs, time, patience, isTiered);
+        this.times = new RecordTimes(logs, windows.time(), patience, isTiered);
+        this.markers = new MarkerTimes(leaders, windows);
+        this.deadline = windows.time().now().plus(patience);
     }
 
     /** {@code again} reads the groups with the given ids once more. */
@@ -65,6 +68,10 @@ final class CommittedRecords {
                                     first.getOrDefault(partition, log).start(), log.end()))));
         }
         var found = times.of(positions(all.values()), known(ranges));
+        Map<Position, Instant> saved = new HashMap<>();
+        found.forEach((position, time) -> time.orElse(Optional.empty()).ifPresent(at -> saved.put(position, at)));
+        markers.corrections(saved, known(ranges), deadline)
+                .forEach((position, at) -> found.put(position, Observed.present(Optional.of(at))));
         all.replaceAll((id, group) -> with(group, ranges, found));
         return Observed.of(all, groups.gaps());
     }

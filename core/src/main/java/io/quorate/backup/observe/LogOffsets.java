@@ -2,15 +2,20 @@
 package io.quorate.backup.observe;
 
 import io.quorate.backup.LogRange;
+import io.quorate.backup.plan.PartitionTime;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /** Asks where logs begin and end, and what they have at a time. */
@@ -47,6 +52,22 @@ final class LogOffsets {
                 ? Observed.present(
                         new LogRange(start.value().orElseThrow(), end.value().orElseThrow()))
                 : Observed.unavailable(gaps.get(0));
+    }
+
+    /** A request has one question for a partition, so each further time of a partition goes into another one. */
+    Map<PartitionTime, Observed<Found>> atTimes(Collection<PartitionTime> times) {
+        Set<PartitionTime> open = new HashSet<>(times);
+        Map<PartitionTime, Observed<Found>> found = new HashMap<>();
+        while (!open.isEmpty()) {
+            Map<TopicPartition, PartitionTime> layer = new HashMap<>();
+            open.forEach(question -> layer.putIfAbsent(question.partition(), question));
+            layer.values().forEach(open::remove);
+            var query = OffsetQuery.atTime(partition -> RecordTime.millis(
+                    Objects.requireNonNull(layer.get(partition)).time()));
+            ask(query, layer.keySet())
+                    .forEach((partition, answer) -> found.put(Objects.requireNonNull(layer.get(partition)), answer));
+        }
+        return found;
     }
 
     /** The answer of each partition. */

@@ -6,15 +6,12 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.backup.GroupBackup;
 import io.quorate.backup.OffsetBackup;
 import io.quorate.backup.plan.OffsetRestore;
-import io.quorate.backup.plan.PartitionTime;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreTarget;
-import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.RecordTime;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.records.Records;
 import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
 import java.time.Duration;
@@ -23,11 +20,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Internal use only. This class is public because another Quorate package needs it. The class reads the state of the target cluster, to
@@ -37,8 +34,10 @@ public final class RestoreObserver {
     private final ClusterExport export;
     private final AdminCalls calls;
     private final Time time;
+    private final boolean assumeVisible;
+    private final @Nullable Records records;
 
-    private RestoreObserver(AdminCalls calls, Time time, boolean assumeVisible) {
+    private RestoreObserver(AdminCalls calls, Time time, boolean assumeVisible, @Nullable Records records) {
         ClusterExport.Builder builder = ClusterExport.builder(calls.admin())
                 .callTimeout(calls.callTimeout())
                 .recordTimes(Duration.ZERO)
@@ -46,6 +45,8 @@ public final class RestoreObserver {
         this.export = (assumeVisible ? builder.assumeAllTopicsVisible() : builder).build();
         this.calls = calls;
         this.time = time;
+        this.assumeVisible = assumeVisible;
+        this.records = records;
     }
 
     /**
@@ -57,12 +58,21 @@ public final class RestoreObserver {
      * @return the observer
      */
     public static RestoreObserver using(Admin admin, Duration callTimeout, Time time) {
-        return new RestoreObserver(new AdminCalls(admin, callTimeout), time, false);
+        return new RestoreObserver(new AdminCalls(admin, callTimeout), time, false, null);
     }
 
     /** {@return an observer that assumes that the principal may describe every topic, unless Quorate detects that ACLs hide topics} */
     public RestoreObserver assumeAllTopicsVisible() {
-        return new RestoreObserver(calls, time, true);
+        return new RestoreObserver(calls, time, true, records);
+    }
+
+    /**
+     * {@return an observer that reads records to confirm lookups by timestamp}
+     *
+     * @param reader a record reader for the target
+     */
+    public RestoreObserver checkWith(Records reader) {
+        return new RestoreObserver(calls, time, assumeVisible, reader);
     }
 
     /**
@@ -86,13 +96,15 @@ public final class RestoreObserver {
                 : Map.of();
         LogOffsets logs = new LogOffsets(
                 calls.leaders(seen.state().topics().orElse(Map.of()).values()));
+        var ranges = logs.ranges(offsets.keySet());
+        var times = new TimeMatches(backup, seen.state(), new RecordWindows(calls, records, time));
         return new RestoreTarget(
                 options.sections().contains(RestoreSection.CONFIGS)
                         ? calls.configs().withBrokerValues(seen.state(), key -> true)
                         : seen.state(),
                 seen.backup(),
-                logs.ranges(offsets.keySet()),
-                options.offsets() == OffsetRestore.BY_TIMESTAMP ? byTime(logs, offsets) : Map.of());
+                ranges,
+                options.offsets() == OffsetRestore.BY_TIMESTAMP ? times.find(logs, offsets, ranges) : Map.of());
     }
 
     /** What groups have in partitions that are there. */
@@ -107,30 +119,5 @@ public final class RestoreObserver {
             });
         }
         return offsets;
-    }
-
-    /** A request has one question for a partition, so each further time of a partition goes into another one. */
-    private static Map<PartitionTime, Observed<Long>> byTime(
-            LogOffsets logs, Map<TopicPartition, List<OffsetBackup>> offsets) {
-        Set<PartitionTime> open = new HashSet<>();
-        offsets.forEach((partition, all) ->
-                all.forEach(offset -> offset.recordTime().ifPresent(at -> open.add(new PartitionTime(partition, at)))));
-        Map<PartitionTime, Observed<Long>> found = new HashMap<>();
-        while (!open.isEmpty()) {
-            Map<TopicPartition, PartitionTime> layer = new HashMap<>();
-            open.forEach(question -> layer.putIfAbsent(question.partition(), question));
-            open.removeAll(layer.values());
-            logs.ask(
-                            OffsetQuery.atTime(partition -> RecordTime.millis(
-                                    Objects.requireNonNull(layer.get(partition)).time())),
-                            layer.keySet())
-                    .forEach((partition, answer) -> found.put(
-                            Objects.requireNonNull(layer.get(partition)),
-                            answer.value()
-                                    .map(first -> Observed.present(first.offset()))
-                                    .orElseGet(() ->
-                                            Observed.unavailable(answer.gaps().get(0)))));
-        }
-        return found;
     }
 }

@@ -32,6 +32,7 @@ final class OffsetRules {
     private static final RestoreSection SECTION = RestoreSection.OFFSETS;
     private static final String SHARE = "Share";
     private static final String RESET = "reset the group (GroupChanges) to where it should resume";
+    private static final List<Risk> SKIPPING = List.of(Risk.DATA_LOSS);
     private static final String BY_TIME =
             "once it has the same records, restore by timestamp (OffsetRestore.BY_TIMESTAMP)";
 
@@ -113,6 +114,11 @@ final class OffsetRules {
             RestoreItem item = item(id, Optional.of(partition));
             CommittedOffset current = now.get(partition);
             Wanted wanted = wanted(item, partition, entry.getValue(), current);
+            if (wanted instanceof Doubted doubted) {
+                steps.warn(item, doubted.warning());
+                steps.accept(item, doubted.accepted());
+                wanted = doubted.anyway();
+            }
             if (wanted instanceof Not not) {
                 steps.refuse(item, not.reason(), not.remedy());
             } else if (wanted instanceof Inapplicable not) {
@@ -201,6 +207,9 @@ final class OffsetRules {
     /** The group is at the saved position, or has passed it. */
     private record Reached(boolean passed) implements Wanted {}
 
+    /** A decision that stands although the saved time is in doubt. */
+    private record Doubted(Wanted anyway, String warning, List<Risk> accepted) implements Wanted {}
+
     /** A refusal: the position may exist, and the group does not get it. */
     private record Not(String reason, String remedy) implements Wanted {}
 
@@ -237,7 +246,7 @@ final class OffsetRules {
         }
         LogRange range = log.value().get();
         if (byTime) {
-            return byTime(partition, saved, range, current);
+            return byTime(item, partition, saved, range, current);
         }
         Wanted exact = inRange(saved.commit(), range, current);
         if (sameTopic || !(exact instanceof At) || options.acceptedRisks(item).contains(Risk.DATA_LOSS)) {
@@ -262,7 +271,11 @@ final class OffsetRules {
     }
 
     private Wanted byTime(
-            TopicPartition partition, OffsetBackup saved, LogRange range, @Nullable CommittedOffset current) {
+            RestoreItem item,
+            TopicPartition partition,
+            OffsetBackup saved,
+            LogRange range,
+            @Nullable CommittedOffset current) {
         // Only a group without a commit can skip records for want of a position, and only if there are any.
         BiFunction<String, String, Wanted> notFound =
                 current == null && range.start() < range.end() ? Not::new : Inapplicable::new;
@@ -281,15 +294,47 @@ final class OffsetRules {
                             + (found == null ? "" : ": " + found.gaps().get(0).describe()),
                     "plan again");
         }
-        if (found.value().get() < 0) {
-            return notFound.apply(
-                    "no record has a timestamp at or after "
-                            + saved.recordTime().get(),
-                    "restore its records first; or reset it (GroupChanges) to latest, if all of them have been read");
-        }
+        boolean allOlder = found.value().get() < 0;
+        long offset = allOlder ? range.end() : found.value().get();
         // Leader epochs are those of another log.
-        String metadata = saved.commit().metadata();
-        return inRange(new CommittedOffset(found.value().get(), Optional.empty(), metadata), range, current);
+        Wanted wanted = inRange(
+                new CommittedOffset(offset, Optional.empty(), saved.commit().metadata()), range, current);
+        boolean forward = wanted instanceof At && (current == null || current.offset() < offset);
+        boolean accepted = options.acceptedRisks(item).containsAll(SKIPPING);
+        if (allOlder) {
+            String reason = "no record has a timestamp at or after "
+                    + saved.recordTime().get();
+            String remedy =
+                    "restore its records first; or reset it (GroupChanges) to latest, if all of them have been read";
+            // A group that has read everything may stand before the last transaction marker.
+            if (range.start() == range.end()
+                    || saved.log()
+                            .filter(log -> log.end() - saved.commit().offset() <= 1)
+                            .isEmpty()) {
+                return notFound.apply(reason, remedy);
+            }
+            reason +=
+                    ". The group had a lag of at most 1, and resuming at the end skips that and any records written after the backup";
+            return accepted
+                    ? new Doubted(wanted, reason, forward ? SKIPPING : List.of())
+                    : notFound.apply(reason, Reasons.concat(Steps.consent(item, SKIPPING), "; or " + remedy));
+        }
+        if (found.isComplete() || offset <= range.start()) {
+            return wanted;
+        }
+        Gap sign = found.gaps().get(0);
+        String doubt = "if the saved time is that of a transaction marker, offset " + offset + " may skip records: "
+                + sign.cause();
+        if (!forward || sign.kind() == Gap.Kind.VANISHED) {
+            return new Doubted(wanted, doubt, List.of());
+        }
+        return accepted
+                ? new Doubted(wanted, doubt, SKIPPING)
+                : new Not(
+                        doubt,
+                        Reasons.concat(
+                                Steps.consent(item, SKIPPING),
+                                "; or back up and restore with Quorate.connect and READ on the topic; or " + RESET));
     }
 
     private static Wanted inRange(CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {

@@ -17,7 +17,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param cluster the target's current metadata, as a {@link ClusterBackup}. It is compared with the backup that you restore
  * @param logs the log start and end offsets on the target, for each partition that has a committed offset in the backup
  * @param byTime the results of looking up the backup's timestamps on the target; empty unless offsets are restored by timestamp. Each value
- *     is the offset of the first record at or after the timestamp, or -1 if all records are older
+ *     is the offset of the first record at or after the timestamp, or -1 if all records are older. An offset with a gap may lie beyond
+ *     unread records: committing it needs consent, or causes only a warning if the gap is {@code VANISHED}
  */
 public record RestoreTarget(
         ClusterState state,

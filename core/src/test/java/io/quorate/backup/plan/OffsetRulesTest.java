@@ -14,6 +14,7 @@ import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
 import io.quorate.internal.UnknownGroups;
 import io.quorate.topic.Risk;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -135,6 +136,51 @@ class OffsetRulesTest {
                 .singleElement()
                 .asString()
                 .contains("the backup has no timestamp for this offset");
+    }
+
+    @Test
+    void aDoubtedTimeMovesAGroupForwardOnlyWithAConsentThatTheTicketCovers() {
+        source.billed(6);
+        target.billed(2);
+        RestoreOptions.Builder byTime = RestoreOptions.builder().offsets(OffsetRestore.BY_TIMESTAMP);
+        RestorePlan unaware = plan(byTime.build());
+        RestorePlan refused = doubted(byTime.build());
+        assertThat(refusals(refused)).singleElement().asString().contains("offset 6 may skip records", "DATA_LOSS");
+        assertThat(unaware.outdatedBy(refused)).isNotEmpty();
+
+        RestorePlan accepted = doubted(
+                byTime.consent("group billing in orders-0", Risk.DATA_LOSS).build());
+        assertThat(accepted.facts()).isEqualTo(unaware.facts());
+        accepted.requireSameAs(refused.toJson());
+        assertThatThrownBy(() -> accepted.requireSameAs(unaware.toJson())).hasMessageContaining("risk DATA_LOSS");
+
+        target.standing(GroupPhase.STABLE, 7);
+        assertThat(refusals(doubted(unaware.options()))).isEmpty();
+        assertThat(doubted(unaware.options()).describe()).contains("transaction marker");
+    }
+
+    @Test
+    void onlyAGroupThatHadCaughtUpCanResumeAtTheEndOfOlderRecords() {
+        source.billed(9);
+        var older = new SimulatedCluster.Log(0, List.of(95L));
+        target.topics.put("orders", new SimulatedTopic(Uuid.randomUuid(), List.of(List.of(1)), List.of(older)));
+        RestoreOptions.Builder byTime = RestoreOptions.builder().offsets(OffsetRestore.BY_TIMESTAMP);
+        assertThat(refusals(plan(byTime.build()))).singleElement().asString().contains("Risk.DATA_LOSS");
+
+        RestoreOptions accepted =
+                byTime.consent("group billing in orders-0", Risk.DATA_LOSS).build();
+        assertThat(plan(accepted).describe()).contains("create group billing: orders-0 1");
+        source.standing(GroupPhase.EMPTY, 8);
+        assertThat(plan(accepted).writes()).isEmpty();
+    }
+
+    private RestorePlan doubted(RestoreOptions options) {
+        RestoreTarget seen = target.target(source.backup());
+        var times = new HashMap<>(seen.byTime());
+        times.replaceAll(
+                (at, found) -> Observed.of(found.orElseThrow(), List.of(new Gap("record", Gap.Kind.FAILED, "none"))));
+        return RestorePlanner.plan(
+                source.backup(), new RestoreTarget(seen.state(), seen.cluster(), seen.logs(), times), options);
     }
 
     @Test
