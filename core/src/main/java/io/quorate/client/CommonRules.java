@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.KeySuggestion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -195,7 +196,7 @@ final class CommonRules {
                         key,
                         "it is not a known " + role.lowerCase()
                                 + " setting in this version of kafka-clients, so it has no effect",
-                        "Did you mean " + near.get() + "?");
+                        "Did you mean " + KeySuggestion.of(key, near.get()) + "?");
             } else {
                 context.key(
                         "C04",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.KeySuggestion;
 import io.quorate.internal.NearestName;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.Setting;
@@ -62,8 +63,9 @@ final class SpringRemarks {
                 SpringNames.PREFIX + section.map(one -> one.lowerCase() + ".").orElse("");
         String own = setting.parsed().keyAfter(section.isPresent() ? 3 : 2);
         Optional<String> meant = kafkaKey(own)
-                .map(key -> "Use " + prefix + "properties." + key)
-                .or(() -> SpringNames.near(role, own).map(near -> "Did you mean " + prefix + near + "?"));
+                .map(key -> "Use " + prefix + "properties." + KeySuggestion.of(own, key))
+                .or(() -> SpringNames.near(role, own)
+                        .map(near -> "Did you mean " + prefix + KeySuggestion.of(own, near) + "?"));
         if (meant.isPresent()) {
             withoutEffect(setting, "Spring Boot has no such property, so it is not passed to any client", meant.get());
         } else {

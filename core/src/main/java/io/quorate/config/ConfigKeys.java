@@ -3,6 +3,7 @@ package io.quorate.config;
 
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.InheritedConfigs;
+import io.quorate.internal.KeySuggestion;
 import io.quorate.internal.NearestName;
 import java.util.List;
 import java.util.Locale;
@@ -84,7 +85,7 @@ final class ConfigKeys {
             boolean exists = definition(seen, dynamic)
                     .filter(entry -> !entry.isReadOnly())
                     .isPresent();
-            return Optional.of(key + " is static: " + (exists ? "use " + dynamic + ", or " : "")
+            return Optional.of(key + " is static: " + (exists ? "use " + KeySuggestion.of(key, dynamic) + ", or " : "")
                     + "change it in the broker's properties file and restart the broker");
         }
         String base = definition.get().name();
@@ -119,7 +120,8 @@ final class ConfigKeys {
         return (Resources.isLoggers(resource)
                         ? "broker " + resource.name() + " has no logger " + key
                         : key + " is not a config of " + Resources.subject(resource))
-                + meant.map(near -> "; did you mean " + near + "?").orElse(advice);
+                + meant.map(near -> "; did you mean " + KeySuggestion.of(key, near) + "?")
+                        .orElse(advice);
     }
 
     private static Optional<String> unknownListener(SeenConfigs seen, String key) {

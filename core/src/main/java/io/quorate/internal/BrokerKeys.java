@@ -151,7 +151,7 @@ public final class BrokerKeys {
      * Finds the property that was probably meant.
      *
      * @param key a property that is not known
-     * @return the nearest one, if any is near
+     * @return the nearest one as text for a message (see {@link KeySuggestion}), if any is near
      */
     public static Optional<String> nearest(String key) {
         String normal = key.toLowerCase(java.util.Locale.ROOT).replace('_', '.').replace('-', '.');
@@ -160,7 +160,7 @@ public final class BrokerKeys {
                 .map(known -> Map.entry(NearestName.distance(normal, known), known))
                 .filter(entry -> entry.getKey() <= NEAR)
                 .min(Comparator.comparing(Map.Entry<Integer, String>::getKey).thenComparing(Map.Entry::getValue))
-                .map(Map.Entry::getValue);
+                .map(entry -> KeySuggestion.of(key, entry.getValue()));
     }
 
     private static int floor(int major, int minor) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.KeySuggestion;
 import io.quorate.internal.NearestName;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -21,11 +22,12 @@ final class TopicKeys {
 
     private TopicKeys() {}
 
-    /** Finds the config that was probably meant. */
+    /** Finds the config that was probably meant, as text for a message. */
     static Optional<String> nearest(String key) {
         return ALL.stream()
                 .filter(known -> !known.equals(key) && NearestName.distance(key, known) <= NEAR)
-                .min(Comparator.comparingInt(known -> NearestName.distance(key, known)));
+                .min(Comparator.comparingInt(known -> NearestName.distance(key, known)))
+                .map(known -> KeySuggestion.of(key, known));
     }
 
     private static String value(Field field) {

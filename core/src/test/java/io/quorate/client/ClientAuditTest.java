@@ -223,7 +223,7 @@ class ClientAuditTest {
                 arguments("linger_ms", "linger.ms"),
                 arguments("lingerMs", "linger.ms"),
                 arguments("bacth.size", "batch.size"),
-                arguments("delivery.timeout", "delivery.timeout.ms"),
+                arguments("delivery.timeout", "delivery.timeout.ms (with the value converted to milliseconds)"),
                 arguments("enable.idempotency", "enable.idempotence"),
                 arguments("max.in.flight.request.per.connection", "max.in.flight.requests.per.connection"),
                 arguments("compresion.type", "compression.type"));
