@@ -10,6 +10,11 @@ package io.quorate.client;
  *         .build();
  * System.out.println(billing.explain()); // each setting with its reason
  * }</pre>
+ *
+ * <p><b>For an existing application</b>, add commits if it relies on auto-commit, which the presets disable. With the classic protocol, a
+ * member cannot join a group whose other members do not list {@code CooperativeStickyAssignor}, as the default does since Kafka 3.0. For
+ * one rolling restart, use {@link ClientConfig.Builder#with} to set {@code group.protocol} to {@code classic}, and
+ * {@code partition.assignment.strategy} to the group's current assignor followed by that one. Remove both overrides in a second restart.
  */
 public final class ConsumerPreset {
     private static final String DEFAULT = "Kafka's default";

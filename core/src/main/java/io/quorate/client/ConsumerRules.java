@@ -126,7 +126,8 @@ final class ConsumerRules {
                     Severity.INFO,
                     ASSIGNORS,
                     "on every rebalance all members revoke all their partitions, and the whole group pauses",
-                    "Migrate to CooperativeStickyAssignor with two rolling restarts, or to group.protocol=consumer");
+                    "Add CooperativeStickyAssignor to the list in one rolling restart, and remove the other assignors"
+                            + " in a second one");
         }
     }
 

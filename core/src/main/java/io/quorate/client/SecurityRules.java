@@ -33,7 +33,7 @@ final class SecurityRules {
                     PROTOCOL,
                     "this protocol ignores " + String.join(", ", ignored)
                             + (credentials ? ", so the client does not authenticate" : ", so nothing is encrypted"),
-                    "Set security.protocol=" + (credentials ? "SASL_SSL" : sasl ? "SASL_SSL" : "SSL"));
+                    switchTo(credentials || sasl ? "SASL_SSL" : "SSL"));
         }
         if (protocol.equals("SASL_PLAINTEXT")) {
             context.report(
@@ -42,7 +42,7 @@ final class SecurityRules {
                     PROTOCOL,
                     "traffic is not encrypted"
                             + (config.text("sasl.mechanism").equals("PLAIN") ? ", including the password" : ""),
-                    "Use SASL_SSL");
+                    switchTo("SASL_SSL"));
         }
         if (tls && config.text(ENDPOINT).isBlank()) {
             context.report(
@@ -50,7 +50,7 @@ final class SecurityRules {
                     Severity.ERROR,
                     ENDPOINT,
                     "anyone with a trusted certificate can intercept the connection to the brokers",
-                    "Leave it at https, and add the brokers' host names to their certificates");
+                    "First add the brokers' host names to their certificates, and then set it to https");
         }
         if (sasl && config.text(JAAS).isBlank() && !hasJaasFile()) {
             boolean maybeElsewhere = context.audit().hasOwnClassPath();
@@ -62,6 +62,11 @@ final class SecurityRules {
                             + (maybeElsewhere ? ", unless java.security.auth.login.config points to a JAAS file" : ""),
                     "Set sasl.jaas.config for sasl.mechanism=" + config.text("sasl.mechanism"));
         }
+    }
+
+    private static String switchTo(String protocol) {
+        return "Point bootstrap.servers at a listener that uses " + protocol + ", and set security.protocol=" + protocol
+                + "; if the brokers have none, first add one beside the existing listener";
     }
 
     private static boolean hasJaasFile() {

@@ -110,7 +110,8 @@ final class ServerRules {
                     Severity.INFO,
                     ConsumerRules.PROTOCOL,
                     "the brokers have group.version=" + version + ", whose rebalances do not pause the whole group",
-                    "Use group.protocol=consumer");
+                    "Unless you depend on your assignor, use group.protocol=consumer, and remove session.timeout.ms,"
+                            + " heartbeat.interval.ms and partition.assignment.strategy, which that protocol rejects");
         } else if (!classic && version < 1) {
             context.report(
                     "G09",
@@ -165,7 +166,7 @@ final class ServerRules {
                     StreamsRules.REPLICATION,
                     "changelog and repartition topics use the brokers' default.replication.factor="
                             + byDefault.getAsLong(),
-                    "Set replication.factor=3");
+                    StreamsRules.MORE_REPLICAS);
         }
     }
 

@@ -12,6 +12,10 @@ import java.nio.file.Path;
  *         .build();
  * System.out.println(totals.explain()); // each setting with its reason
  * }</pre>
+ *
+ * <p><b>For an existing application</b>, keep its application id and state directory, and add
+ * {@code with("ensure.explicit.internal.resource.naming", false)}, or Streams refuses its unnamed stores. Do not name them instead: a renamed
+ * store starts empty. Existing internal topics keep their replicas and min ISR until you reassign and then alter them.
  */
 public final class StreamsPreset {
     private static final String RESILIENCE = "Kafka Streams, configuring for resiliency";

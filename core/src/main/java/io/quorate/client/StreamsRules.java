@@ -7,6 +7,8 @@ import java.util.List;
 final class StreamsRules {
     static final String REPLICATION = "replication.factor";
     static final String STANDBY = "num.standby.replicas";
+    static final String MORE_REPLICAS = "Set replication.factor=3, which needs three brokers and affects only new"
+            + " topics; add replicas to existing internal topics with a reassignment";
     private static final String STATE = "state.dir";
     private static final String GUARANTEE = "processing.guarantee";
     private static final List<String> NUMBERS =
@@ -60,7 +62,7 @@ final class StreamsRules {
                     STATE,
                     seen(config, STATE, "/tmp/kafka-streams")
                             + "a reboot may clear it, and all state must then be restored from the changelog",
-                    "Use a directory on a persistent disk");
+                    "Use a directory on a persistent disk; move existing state there while the instance is stopped");
         }
         guarantee(context);
         inner(context);
@@ -96,7 +98,7 @@ final class StreamsRules {
                         REPLICATION,
                         "changelog and repartition topics use the brokers' default.replication.factor, which is"
                                 + " 1 by default",
-                        "Set replication.factor=3");
+                        MORE_REPLICAS);
             }
         } else if (replication < 3) {
             context.report(
@@ -104,7 +106,7 @@ final class StreamsRules {
                     context.goal().forbidsLoss() ? Severity.ERROR : Severity.WARNING,
                     REPLICATION,
                     "losing one broker can lose state or stop processing",
-                    "Set it to 3");
+                    MORE_REPLICAS);
         }
     }
 

@@ -26,13 +26,13 @@ final class TopicRules {
         MISSING("not found", "Create what is missing, or correct the name"),
         REPLICATION(
                 "fewer than 3 replicas, so losing one broker can lose data or stop writes",
-                "Raise the replication factor to 3"),
+                "Raise the replication factor to 3 with a reassignment"),
         MIN_ISR(
                 "min.insync.replicas is below 2, so acks=all is acknowledged by the leader alone",
-                "Set min.insync.replicas=2"),
+                "Set min.insync.replicas=2 only once a topic has 3 in-sync replicas; with fewer, that can stop writes"),
         ALL_NEEDED(
                 "min.insync.replicas is at or above the replication factor, so losing one broker stops writes",
-                "Set min.insync.replicas one below the replication factor"),
+                "With at least 3 replicas, set min.insync.replicas one below their number; otherwise add replicas first"),
         UNCLEAN(
                 "unclean leader election is enabled, which can discard acknowledged records",
                 "Set unclean.leader.election.enable=false"),

@@ -22,7 +22,7 @@ public final class KeySuggestion {
         boolean misspelt =
                 to.length() > 2 && from.startsWith(to.substring(0, 1)) && NearestName.distance(from, to) == 1;
         if (from.equals(to)
-                || from.equals(to + "s")
+                || (to.equals("ms") && from.matches("sm|mss"))
                 || misspelt
                 || NearestName.uniform(written).equals(NearestName.uniform(meant))) {
             return meant;

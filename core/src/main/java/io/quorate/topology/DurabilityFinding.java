@@ -27,7 +27,8 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return "Add a third rack or more replicas, or accept that writes stop when a rack is lost.";
+            return "Add a third rack or more replicas, or accept that writes stop when a rack is lost."
+                    + " Existing topics change only with a reassignment.";
         }
     }
 
@@ -102,7 +103,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return "Set " + key + " to one less than the replication factor.";
+            return "Set " + key + " to one less than the replication factor." + Remedies.OVERRIDES;
         }
     }
 
@@ -125,7 +126,8 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return "Set " + key + "=2, with replication factor 3.";
+            return "First give existing topics three replicas, or writes can stop. Then set " + key
+                    + "=2, with replication factor 3." + Remedies.OVERRIDES;
         }
     }
 
@@ -150,7 +152,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return "Set " + key + "=3.";
+            return "Set " + key + "=3, which needs three brokers. Existing topics change only with a reassignment.";
         }
     }
 
@@ -169,7 +171,8 @@ public sealed interface DurabilityFinding extends TopologyFinding {
 
         @Override
         public String remedy() {
-            return "Disable unclean leader election; trigger one manually only if downtime is worse than data loss.";
+            return "Disable unclean leader election; trigger one manually only if downtime is worse than data loss."
+                    + Remedies.OVERRIDES;
         }
     }
 

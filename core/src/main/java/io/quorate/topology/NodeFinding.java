@@ -35,7 +35,7 @@ public sealed interface NodeFinding extends TopologyFinding
 
         @Override
         public String remedy() {
-            return "Set a rack on every broker.";
+            return "Set a rack on every broker. Existing topics change only with a reassignment.";
         }
     }
 
@@ -63,7 +63,8 @@ public sealed interface NodeFinding extends TopologyFinding
 
         @Override
         public String remedy() {
-            return "Use persistent storage.";
+            return "For a new cluster, use persistent storage. A running node would lose its data with a new volume:"
+                    + " add a persistent node under a new id, and empty and retire the old one (docs/one-to-three.md).";
         }
     }
 
@@ -86,7 +87,8 @@ public sealed interface NodeFinding extends TopologyFinding
 
         @Override
         public String remedy() {
-            return "Use SSL or SASL_SSL outside the internal network.";
+            return "For a new cluster, use SSL or SASL_SSL outside the internal network. In a running one, add such a"
+                    + " listener, move the clients to it, and then remove this one (docs/upgrades/tls.md).";
         }
     }
 

@@ -119,7 +119,7 @@ public final class TopicReplicas implements TopicReassigner {
             return execution
                     .progress()
                     .map(seen -> new Progress(seen.fraction(), seen.eta(), seen.describe()))
-                    .orElse(new Progress(0, Optional.empty(), "not started"));
+                    .orElse(new Progress(0, Optional.empty(), "starting"));
         }
 
         @Override

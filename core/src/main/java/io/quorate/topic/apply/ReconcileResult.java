@@ -154,7 +154,19 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 .filter(result -> result.outcome() == StepResult.Outcome.NOT_REASSIGNED)
                 .map(result -> result.step().topic())
                 .collect(Collectors.toSet());
+        Set<String> copying = results.stream()
+                .filter(result -> result.outcome() == StepResult.Outcome.REASSIGNING)
+                .map(result -> result.step().topic())
+                .collect(Collectors.toSet());
+        // Their usual remedy is a consent, which would raise the min ISR before the new replicas exist.
+        Set<String> waiting = changes.leftOut().stream()
+                .map(TopicChanges.LeftOut::drift)
+                .filter(drift -> drift instanceof TopicDrift.Config && copying.contains(drift.topic()))
+                .map(ReconcileResult::identity)
+                .collect(Collectors.toSet());
         List<TopicDrift> others = after.drifts().stream()
+                .filter(drift -> !waiting.contains(identity(drift)))
+                .filter(drift -> !(drift instanceof TopicDrift.ReplicationFactor && copying.contains(drift.topic())))
                 .filter(drift -> !(drift instanceof TopicDrift.Missing && notCreated.contains(drift.topic())))
                 .filter(drift ->
                         !(drift instanceof TopicDrift.ReplicationFactor && notReassigned.contains(drift.topic())))
@@ -162,11 +174,17 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         String leftOut = Repeats.same(
                         changes.leftOut(),
                         left -> left.drift().topic(),
-                        left -> "\nNot changed: " + left.drift().topic() + " (" + left.reason() + ")")
+                        left -> "\nNot changed: " + left.drift().topic() + " ("
+                                + (waiting.contains(identity(left.drift()))
+                                        ? left.drift().describe() + "; "
+                                        : "") + left.reason() + ")")
                 .stream()
                 .distinct()
                 .collect(Collectors.joining());
         String text = done
+                + (copying.isEmpty()
+                        ? ""
+                        : "\nThe reassignment continues: keep the connection open, and await reassignment().")
                 + streamsWarnings().map(warning -> "\n" + warning).collect(Collectors.joining())
                 + leftOut
                 + (others.isEmpty() && !isSuccess()

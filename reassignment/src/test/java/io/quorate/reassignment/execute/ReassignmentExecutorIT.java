@@ -350,12 +350,15 @@ class ReassignmentExecutorIT extends LiveReassignments {
 
         TopicReconciler slow =
                 TopicReconciler.builder(admin()).reassignmentThrottle(1_000_000).build();
-        ReconcileResult begun = slow.apply(declared(3, 1), Mode.REASSIGN);
+        ReconcileResult begun = slow.apply(declared(3, 2), Mode.REASSIGN);
         TopicReassignment copies = slow.reassignment().orElseThrow();
         assertThat(begun.results())
                 .extracting(StepResult::outcome)
                 .as(begun.describe())
                 .containsExactly(StepResult.Outcome.REASSIGNING);
+        assertThat(begun.describe())
+                .contains("The reassignment continues", "min.insync.replicas", "apply again after the reassignment")
+                .doesNotContain("not started", "use mode reassign", "consent");
         assertThat(copies.progress().fraction()).isLessThan(1);
         copies.throttle(50_000_000);
         copies.cancel();
