@@ -19,7 +19,9 @@ final class ClusterIdRules implements Rules {
             "r4zt_wrqTRuT7W2NJsB_GA",
             "Some_Cluster_Id_1234567");
 
-    private static final String OWN = "Generate an id once with kafka-storage random-uuid, and set it on all nodes";
+    private static final String OWN =
+            "For a new cluster, generate an id once with kafka-storage random-uuid, and set it on all nodes"
+                    + Remedies.KEEP_ID;
 
     @Override
     public void check(Cluster cluster, Findings findings) {
@@ -43,7 +45,8 @@ final class ClusterIdRules implements Rules {
                         LintRule.K03,
                         id.get().place(),
                         "nodes have different cluster ids, " + String.join(" and ", all) + ": they reject each other",
-                        "Set the same id on all nodes");
+                        "For a new cluster, set the same id on all nodes; an existing node starts only with the cluster.id in"
+                                + " its meta.properties, so replace a node of another cluster with a new one");
                 return;
             }
         }

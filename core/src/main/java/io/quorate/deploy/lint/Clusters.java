@@ -27,7 +27,11 @@ final class Clusters {
                 .collect(Collectors.groupingBy(node -> node.project))
                 .values()
                 .forEach(nodes -> ofCompose.putAll(ComposeClusters.of(nodes, found)));
-        return joined(found.nodes, node -> signs(node, ofCompose.getOrDefault(node, ""), found)).stream()
+        Map<String, Set<String>> projectHosts = new HashMap<>();
+        ofCompose.keySet().forEach(node -> projectHosts
+                .computeIfAbsent(node.project, any -> new HashSet<>())
+                .addAll(node.hosts));
+        return joined(found.nodes, node -> signs(node, ofCompose.getOrDefault(node, ""), projectHosts, found)).stream()
                 .map(group ->
                         new Cluster(found.nodes.stream().filter(group::contains).toList(), found))
                 .toList();
@@ -51,7 +55,8 @@ final class Clusters {
         return groups.stream().map(Group::nodes).toList();
     }
 
-    private static Set<String> signs(KafkaNode node, String ofCompose, Manifests found) {
+    private static Set<String> signs(
+            KafkaNode node, String ofCompose, Map<String, Set<String>> projectHosts, Manifests found) {
         Set<String> signs = new HashSet<>();
         signs.add(
                 switch (node.origin) {
@@ -67,7 +72,12 @@ final class Clusters {
                 .map(Voter::host)
                 .filter(host -> !host.equals("localhost"))
                 .collect(Collectors.toSet());
-        if (hosts.size() > 1 || (hosts.size() == 1 && node.origin == KafkaNode.Origin.FILE)) {
+        // Compose projects that each start all the voters are environments, not parts of one cluster.
+        boolean isCopy = projectHosts.values().stream()
+                        .filter(own -> own.containsAll(hosts))
+                        .count()
+                > 1;
+        if ((hosts.size() > 1 && !isCopy) || (hosts.size() == 1 && node.origin == KafkaNode.Origin.FILE)) {
             signs.add(
                     "voters " + Voter.of(node).stream().map(Voter::id).sorted().toList() + " "
                             + hosts.stream().sorted().toList());

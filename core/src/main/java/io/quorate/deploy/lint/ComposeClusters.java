@@ -43,7 +43,7 @@ final class ComposeClusters {
     }
 
     private static boolean namesItsQuorum(KafkaNode node) {
-        return node.usesZooKeeper() || !Voter.of(node).isEmpty();
+        return node.usesZooKeeper() || !Voter.hosts(node).isEmpty();
     }
 
     /** Brokers alone are no cluster: one that looks for the controller at localhost belongs to the others. */
@@ -56,7 +56,7 @@ final class ComposeClusters {
             return ZooKeepers.ensemble(node, found);
         }
         Set<String> hosts = new HashSet<>(node.hosts);
-        Voter.of(node).forEach(voter -> hosts.add(voter.host()));
+        hosts.addAll(Voter.hosts(node));
         hosts.remove("localhost");
         return hosts;
     }

@@ -34,16 +34,14 @@ final class ComposeIncludes {
         Deque<Yaml> names = new ArrayDeque<>(included(own));
         for (Yaml name = names.poll(); name != null; name = names.poll()) {
             String wanted = name.textOr("");
-            Optional<String> given = parts.keySet().stream()
-                    .filter(other -> !other.equals(file) && PathNames.same(other, wanted))
-                    .findFirst();
-            if (given.isPresent()) {
+            Optional<String> given = found.resolve(wanted, name.place(), found.composeFiles.keySet());
+            if (given.isPresent() && !given.get().equals(file) && parts.containsKey(given.get())) {
                 List<Yaml> documents = Objects.requireNonNull(parts.remove(given.get()));
                 own.addAll(documents);
                 names.addAll(included(documents));
                 taken.addAll(joined.getOrDefault(given.get(), Set.of()));
                 taken.addAll(List.of(file, given.get()));
-            } else if (taken.stream().noneMatch(other -> PathNames.same(other, wanted))) {
+            } else if (given.filter(taken::contains).isEmpty()) {
                 found.notRead(
                         name.place(), "it includes " + wanted + ", which is not among the files. Add that file, too");
             }

@@ -66,7 +66,8 @@ final class ComposeReader {
         String file = base.at("file").textOr("");
         Optional<Yaml> other = file.isEmpty()
                 ? Optional.ofNullable(project.services().get(wanted))
-                : found.composeFile(file)
+                : found.resolve(file, base.place(), found.composeFiles.keySet())
+                        .map(found.composeFiles::get)
                         .map(document -> document.at("services", wanted))
                         .filter(found -> !found.isMissing());
         if (other.isEmpty()) {
@@ -95,6 +96,7 @@ final class ComposeReader {
             node.hosts.addAll(Set.of("localhost", "127.0.0.1"));
         }
         node.variables.putAll(own);
+        node.hasAllVariables = variables.hasAll(service);
         NodeSettings.fill(node, words, mountedProperties(service));
         found.unknown.addAll(NodeSettings.hiddenByScript(node, words, name));
         node.clusterId = NodeSettings.clusterId(node, words, place);
@@ -110,7 +112,7 @@ final class ComposeReader {
             if (!source.endsWith(".properties") || source.contains("log4j")) {
                 continue;
             }
-            Optional<List<Setting>> known = variables.file(source);
+            Optional<List<Setting>> known = variables.file(source, volume.place());
             if (known.isPresent()) {
                 Map<String, Setting> settings = new LinkedHashMap<>();
                 known.get().forEach(setting -> settings.put(setting.key(), setting));

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The variables of a service, with the values that Compose gives them. */
 final class ComposeVariables {
@@ -41,19 +42,27 @@ final class ComposeVariables {
     /** By name, as they are in the container. */
     Map<String, Setting> of(Yaml service) {
         Map<String, Setting> all = new LinkedHashMap<>();
-        Yaml fromFiles = service.at("env_file");
-        fromFiles.text().ifPresent(name -> ofFile(name, all));
-        fromFiles
-                .items()
-                .forEach(item -> item.text().or(() -> item.at("path").text()).ifPresent(name -> ofFile(name, all)));
+        envFiles(service).forEach(name -> ofFile(name.textOr(""), name.place(), all));
         ComposeMerge.pairs(service.at("environment"))
                 .entries()
                 .forEach((key, value) -> all.put(key, new Setting(key, interpolate(value.textOr("")), value.place())));
         return all;
     }
 
-    private void ofFile(String name, Map<String, Setting> all) {
-        Optional<List<Setting>> known = file(name);
+    boolean hasAll(Yaml service) {
+        return envFiles(service)
+                .allMatch(name -> file(name.textOr(""), name.place()).isPresent());
+    }
+
+    private static Stream<Yaml> envFiles(Yaml service) {
+        Yaml names = service.at("env_file");
+        return Stream.concat(Stream.of(names), names.items().stream())
+                .map(item -> item.text().isPresent() ? item : item.at("path"))
+                .filter(name -> name.text().isPresent());
+    }
+
+    private void ofFile(String name, Place from, Map<String, Setting> all) {
+        Optional<List<Setting>> known = file(name, from);
         known.ifPresent(settings -> found.expansion.settings(settings, place));
         known.ifPresent(settings -> settings.forEach(setting -> all.put(setting.key(), setting)));
         if (known.isEmpty()) {
@@ -61,10 +70,8 @@ final class ComposeVariables {
         }
     }
 
-    Optional<List<Setting>> file(String name) {
-        Optional<String> file = files.keySet().stream()
-                .filter(given -> PathNames.same(given, name))
-                .findFirst();
+    Optional<List<Setting>> file(String name, Place from) {
+        Optional<String> file = found.resolve(name, from, files.keySet());
         file.ifPresent(found.used::add);
         return file.map(files::get);
     }

@@ -24,13 +24,13 @@ final class ControllerRules implements Rules {
                     LintRule.K08,
                     controllers.get(0).placeOf(ROLES),
                     "there are two controllers: losing either one loses the quorum, which is worse than having one",
-                    "Run three or five controllers");
+                    Remedies.ofQuorum("run three or five controllers"));
         } else if (count % 2 == 0) {
             findings.warning(
                     LintRule.K08,
                     controllers.get(0).placeOf(ROLES),
                     count + " controllers tolerate no more failures than " + (count - 1),
-                    "Run " + (count - 1) + " controllers, or " + (count + 1));
+                    Remedies.ofQuorum("run " + (count - 1) + " controllers, or " + (count + 1)));
         } else {
             zones(controllers, findings);
         }
@@ -46,7 +46,10 @@ final class ControllerRules implements Rules {
                                 + " disk loses all data"
                         : "there is one controller: no leader elections or metadata changes are possible while it"
                                 + " restarts, and losing its disk loses the cluster",
-                alone ? "Run three nodes, unless it is for development only" : "Run three or five controllers");
+                Remedies.ofQuorum(
+                        alone
+                                ? "run three nodes, unless it is for development only"
+                                : "run three or five controllers"));
     }
 
     private static void zones(List<KafkaNode> controllers, Findings findings) {
@@ -58,7 +61,7 @@ final class ControllerRules implements Rules {
                     LintRule.K08,
                     controllers.get(0).place,
                     "all controllers are in zone " + zones.iterator().next() + ": a zone outage loses the quorum",
-                    "Spread the controllers over three zones");
+                    Remedies.ofQuorum("spread the controllers over three zones"));
         }
     }
 

@@ -64,7 +64,7 @@ final class DurabilityRules implements Rules {
                     node.place,
                     "there is one broker: nothing can be read or written while it restarts, and losing its disk"
                             + " loses all records",
-                    "Run three brokers, unless it is for development only");
+                    "Run three brokers, unless it is for development only; to grow an existing cluster, follow docs/one-to-three.md");
         }
     }
 
@@ -79,7 +79,7 @@ final class DurabilityRules implements Rules {
                     node.says(REPLICAS, replicas.getAsInt())
                             + ": topics that use the default replication factor can be lost with a single broker",
                     (brokers.isPresent() ? "Set " : "If there are three brokers or more, set ") + REPLICAS + "="
-                            + wanted);
+                            + wanted + Remedies.REASSIGN);
         }
     }
 
@@ -100,7 +100,7 @@ final class DurabilityRules implements Rules {
                                     ? ", but there is one broker: writes with acks=all fail up to Kafka 3.6, and later it has"
                                             + " no effect"
                                     : " of " + most + " replicas: every broker restart stops writes with acks=all"),
-                    "Set " + MIN_ISR + "=" + Math.max(1, most - 1));
+                    "Set " + MIN_ISR + "=" + Math.max(1, most - 1) + Remedies.STORED_MIN_ISR);
         } else if (minIsr.getAsInt() < 2 && brokers.orElse(USUAL) >= USUAL) {
             findings.warning(
                     LintRule.K12,
@@ -109,7 +109,7 @@ final class DurabilityRules implements Rules {
                     node.says(MIN_ISR, minIsr.getAsInt())
                             + ": a record can be acknowledged while only one broker has it",
                     (brokers.isPresent() ? "Set " : "If there are three brokers or more, set ") + MIN_ISR
-                            + "=2, once topics have three replicas");
+                            + "=2, once topics have three replicas" + Remedies.STORED_MIN_ISR);
         }
     }
 }

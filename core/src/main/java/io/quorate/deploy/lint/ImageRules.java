@@ -44,7 +44,8 @@ final class ImageRules implements Rules {
                     node,
                     image.place(),
                     "image " + name.text() + " cannot be pulled: " + facts.text("gone"),
-                    "Use " + facts.text("instead"));
+                    "Use " + facts.text("instead")
+                            + "; an existing node must keep its release, log.dirs and cluster id");
         } else if (node.image.lacksZooKeeper() && node.usesZooKeeper() && node.stockEntryPoint) {
             zooKeeper(node, findings);
         } else if (name.isWhateverIsNewest() && !name.text().contains("$")) {
@@ -54,7 +55,7 @@ final class ImageRules implements Rules {
                     image.place(),
                     "image " + name.text()
                             + " is not pinned to a release: a restart may upgrade a node, which cannot be rolled back",
-                    "Pin the image to a release");
+                    "Pin the image to a release; for an existing node, pin the one that it runs, which it logs at startup");
         }
     }
 
@@ -65,7 +66,9 @@ final class ImageRules implements Rules {
                 "zookeeper.connect",
                 "image " + node.image.name.text()
                         + " no longer supports ZooKeeper mode: it exits because KAFKA_PROCESS_ROLES is not set",
-                "Set node.id, process.roles, controller.listener.names and " + Voter.KEY + " instead of ZooKeeper"
+                "If the cluster has data, pin the image that it last ran with, and then migrate (docs/zookeeper-to-kraft.md),"
+                        + " because KRaft settings alone erase its topics. Only for a new cluster, set node.id, process.roles,"
+                        + " controller.listener.names and " + Voter.KEY + " instead of ZooKeeper"
                         + (node.image.name.isOf("confluentinc/cp-kafka")
                                 ? ", or use release 7.9, the last with ZooKeeper mode"
                                 : ""));
@@ -117,7 +120,7 @@ final class ImageRules implements Rules {
                         node,
                         variable.place(),
                         name + " is ignored: the image sets it itself, from " + instead,
-                        "Use " + instead);
+                        "For a new node, use " + instead + "; an existing node must keep the value that it runs with");
             }
         });
         String file = node.image.facts.text("file");
@@ -132,7 +135,7 @@ final class ImageRules implements Rules {
                     node.place,
                     Findings.names(deaf) + Text.plural(deaf.size(), " is", " are") + " ignored: the image reads only "
                             + file,
-                    "Mount your own properties file at that path");
+                    "Mount an edited copy of that file at the same path. " + Remedies.checkValues(deaf.toString()));
         }
     }
 
@@ -152,7 +155,8 @@ final class ImageRules implements Rules {
                 first.place(),
                 Findings.names(names) + Text.plural(names.size(), " is ", " are ") + renaming.wrong(),
                 "Use " + first.key().replaceFirst(renaming.begins(), renaming.should())
-                        + (names.size() == 1 ? "" : " instead of " + first.key() + ", and rename the others likewise"));
+                        + (names.size() == 1 ? "" : " instead of " + first.key() + ", and rename the others likewise")
+                        + ". " + Remedies.checkValues(names.toString()));
     }
 
     /** It is a property, but not one that Bitnami's image takes without CFG. */
@@ -205,7 +209,10 @@ final class ImageRules implements Rules {
                     "Set "
                             + String.join(", ", missing)
                                     .replace("KAFKA_OPTS", "KAFKA_OPTS=-Djava.security.auth.login.config=<file>")
-                            + (clusterId ? "; generate one id for all nodes with kafka-storage random-uuid" : ""));
+                            + (clusterId
+                                    ? "; for a new cluster, generate one id for all nodes with kafka-storage random-uuid"
+                                            + Remedies.KEEP_ID
+                                    : ""));
         }
         Stream<String> refused = node.image.facts.words("refuses").stream();
         if (node.isSet("process.roles") && !node.isBroker()) {

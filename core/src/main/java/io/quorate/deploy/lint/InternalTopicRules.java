@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /** Topics that Kafka makes for itself: K13, K14; and topics that appear by mistake, K15. */
 final class InternalTopicRules implements Rules {
@@ -15,20 +16,23 @@ final class InternalTopicRules implements Rules {
     private static final int USUAL_MIN_ISR = 2;
 
     private static final List<InternalTopic> TOPICS = List.of(
-            new InternalTopic("offsets.topic.replication.factor", "", "consumer groups", new Release(0, 0)),
             new InternalTopic(
+                    "__consumer_offsets", "offsets.topic.replication.factor", "", "consumer groups", new Release(0, 0)),
+            new InternalTopic(
+                    "__transaction_state",
                     "transaction.state.log.replication.factor",
                     "transaction.state.log.min.isr",
                     "transactions",
                     new Release(0, 0)),
             new InternalTopic(
+                    "__share_group_state",
                     "share.coordinator.state.topic.replication.factor",
                     "share.coordinator.state.topic.min.isr",
                     "share groups",
                     new Release(4, 2)));
 
     /** A topic, the properties for its replicas, who needs it, and since which release of Kafka everybody has it. */
-    private record InternalTopic(String replicas, String minIsr, String users, Release since) {
+    private record InternalTopic(String name, String replicas, String minIsr, String users, Release since) {
         /** Few use it yet, so most clusters work without. */
         boolean isRare() {
             return since.major() > 0;
@@ -68,7 +72,7 @@ final class InternalTopicRules implements Rules {
                         AUTO_CREATE,
                         AUTO_CREATE + (node.isSet(AUTO_CREATE) ? "=true" : " is true by default")
                                 + ": a misspelled name creates a new topic",
-                        "Set " + AUTO_CREATE + "=false");
+                        "Set " + AUTO_CREATE + "=false, once no application relies on it");
             }
             topics(node, brokers, cluster.isWhole(), findings);
         }
@@ -78,6 +82,8 @@ final class InternalTopicRules implements Rules {
     private static void topics(KafkaNode node, int brokers, boolean isWhole, Findings findings) {
         Map<String, List<InternalTopic>> tooMany = new LinkedHashMap<>();
         Map<String, List<InternalTopic>> tooFew = new LinkedHashMap<>();
+        boolean isCertain = brokers >= USUAL_REPLICAS;
+        int wanted = isCertain ? USUAL_REPLICAS : isWhole ? 1 : Math.min(USUAL_REPLICAS, impliedBrokers(node));
         for (InternalTopic topic : TOPICS) {
             OptionalInt replicas = node.number(topic.replicas(), USUAL_REPLICAS);
             if (!topic.isThere(node) || replicas.isEmpty()) {
@@ -94,13 +100,23 @@ final class InternalTopicRules implements Rules {
                             .filter(kafka -> !kafka.isBefore(3, 7))
                             .isPresent()) {
                 stuck(node, topic, replicas.getAsInt(), findings);
-            } else if (brokers >= USUAL_REPLICAS && (replicas.getAsInt() == 1 || minIsr.orElse(2) == 1)) {
+            } else if ((wanted > 1 && replicas.getAsInt() == 1)
+                    || (wanted == USUAL_REPLICAS && minIsr.orElse(2) == 1)) {
                 tooFew.computeIfAbsent(origin(node, topic.weak(node)), any -> new ArrayList<>())
                         .add(topic);
             }
         }
         tooMany.values().forEach(topics -> tooMany(node, topics, brokers, findings));
-        tooFew.values().forEach(topics -> tooFew(node, topics, findings));
+        tooFew.values().forEach(topics -> tooFew(node, topics, wanted, isCertain, findings));
+    }
+
+    /** How many brokers a node's own settings suggest: by the replicas that it asks for, or by the peers of a combined node. */
+    private static int impliedBrokers(KafkaNode node) {
+        return Stream.concat(
+                        Stream.of("default.replication.factor", "min.insync.replicas"),
+                        TOPICS.stream().map(InternalTopic::replicas))
+                .mapToInt(key -> node.number(key).orElse(1))
+                .reduce(node.isController() ? Voter.hosts(node).size() : 1, Math::max);
     }
 
     /** Defaults of Kafka or of the image are one cause; what somebody has set is one each. */
@@ -145,28 +161,40 @@ final class InternalTopicRules implements Rules {
                 topic.minIsr(),
                 node.says(topic.minIsr(), topic.minIsr(node).orElse(USUAL_MIN_ISR)) + ", but the topic has "
                         + Text.count(replicas, "replica") + ": " + topic.users() + " cannot work before Kafka 3.7",
-                "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1));
+                "Set " + topic.minIsr() + "=" + Math.max(1, replicas - 1) + alsoInTopics(List.of(topic.name())));
     }
 
     /** Examples for one broker set these to 1, and so do some images. */
-    private static void tooFew(KafkaNode node, List<InternalTopic> topics, Findings findings) {
+    private static void tooFew(
+            KafkaNode node, List<InternalTopic> topics, int wanted, boolean isCertain, Findings findings) {
         List<String> keys = topics.stream().map(topic -> topic.weak(node)).toList();
         List<String> fixes = new ArrayList<>();
-        boolean exist = false;
+        List<String> altered = new ArrayList<>();
         for (InternalTopic topic : topics) {
-            if (topic.hasOne(node)) {
-                fixes.add(topic.replicas() + "=" + USUAL_REPLICAS);
-                exist = true;
+            if (node.number(topic.replicas()).orElse(wanted) < wanted) {
+                fixes.add(topic.replicas() + "=" + wanted);
             }
-            if (topic.minIsr(node).orElse(USUAL_MIN_ISR) == 1) {
+            if (wanted == USUAL_REPLICAS && topic.minIsr(node).orElse(USUAL_MIN_ISR) == 1) {
                 fixes.add(topic.minIsr() + "=" + USUAL_MIN_ISR);
+                altered.add(topic.name());
             }
         }
-        findings.error(
-                LintRule.K13,
-                node,
-                keys.get(0),
-                says(node, keys) + ": the loss of one broker breaks " + users(topics),
-                "Set " + Text.and(fixes) + (exist ? "; for an existing topic, add replicas with a reassignment" : ""));
+        String breaks = says(node, keys) + ": the loss of one broker breaks " + users(topics);
+        String fix = Text.and(fixes) + "; if an existing topic has fewer than " + wanted
+                + " replicas, add them with a reassignment" + alsoInTopics(altered);
+        if (isCertain) {
+            findings.error(LintRule.K13, node, keys.get(0), breaks, "Set " + fix);
+        } else {
+            findings.warning(
+                    LintRule.K13, node, keys.get(0), breaks, "If there are " + wanted + " brokers or more, set " + fix);
+        }
+    }
+
+    /** Kafka copies the min ISR into an internal topic when it creates it. */
+    private static String alsoInTopics(List<String> names) {
+        return names.isEmpty()
+                ? ""
+                : "; then also set min.insync.replicas on " + Text.and(names)
+                        + " with configs(), because an existing topic keeps its value";
     }
 }

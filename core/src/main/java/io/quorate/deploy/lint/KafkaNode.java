@@ -44,6 +44,9 @@ final class KafkaNode {
     /** Whether all of its properties were read, so that what is not set is known to be Kafka's default. */
     boolean isComplete = true;
 
+    /** Whether every {@code envFrom} and {@code env_file} was read. */
+    boolean hasAllVariables = true;
+
     /** What kind of file it comes from. */
     enum Origin {
         FILE,

@@ -34,7 +34,8 @@ final class KeyRules implements Rules {
     }
 
     private static void unknown(KafkaNode node, String key, Findings findings) {
-        if (!node.isComplete && BrokerKeys.nearest(key).isEmpty()) {
+        Optional<String> meant = inHours(node, key).or(() -> BrokerKeys.nearest(key));
+        if (!node.isComplete && meant.isEmpty()) {
             return; // it may be for the image
         }
         boolean once = isKnown(key, Optional.empty());
@@ -44,10 +45,18 @@ final class KeyRules implements Rules {
                 key,
                 (once ? "this Kafka release has no broker property " : "Kafka has no broker property ") + key
                         + ": it has no effect",
-                BrokerKeys.nearest(key)
-                        .filter(near -> !near.equals(key))
-                        .map(near -> "Did you mean " + near + "?")
+                meant.filter(near -> !near.equals(key))
+                        .map(near -> "Did you mean " + near + "? " + Remedies.checkValues(near))
                         .orElse("Remove it"));
+    }
+
+    /** Kafka has no property in days. A negative value means no limit in any unit. */
+    private static Optional<String> inHours(KafkaNode node, String key) {
+        String hours = key.replaceFirst("\\.days?$", ".hours");
+        return node.value(key)
+                .filter(days ->
+                        days.matches("-1|\\d{1,7}") && !hours.equals(key) && BrokerKeys.isKnownToAnyRelease(hours))
+                .map(days -> hours + "=" + Math.max(-1, 24 * Integer.parseInt(days)));
     }
 
     private static void value(KafkaNode node, String key, Setting setting, Findings findings) {

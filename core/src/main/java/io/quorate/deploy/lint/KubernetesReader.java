@@ -132,6 +132,7 @@ final class KubernetesReader {
         NodeSettings.fill(node, words, properties(workload, name));
         found.expansion.node(node, container.place());
         node.isComplete &= variables.hasAll;
+        node.hasAllVariables = variables.hasAll;
         Commands.ordinalOffset(words)
                 .ifPresent(id -> node.settings.put(
                         id.getKey(),
@@ -164,14 +165,14 @@ final class KubernetesReader {
         Map<String, List<Setting>> files = new TreeMap<>();
         for (Yaml volume : workload.pod().at("volumes").items()) {
             String name = volume.at("configMap", "name").textOr("");
-            found.resource("ConfigMap", name)
+            found.configMap(name, workload)
                     .ifPresent(map -> map.document().at("data").entries().forEach((key, text) -> {
                         List<Setting> settings = PropertiesText.ofConfigMap(text, found);
                         if (PropertiesText.isOfKafka(settings)) {
                             files.put(key, settings);
                         }
                     }));
-            if (!name.isEmpty() && found.resource("ConfigMap", name).isEmpty()) {
+            if (!name.isEmpty() && found.configMap(name, workload).isEmpty()) {
                 found.unknown.add("ConfigMap " + name + ", which is not among the files");
             }
         }

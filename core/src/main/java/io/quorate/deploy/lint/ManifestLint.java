@@ -33,7 +33,7 @@ import java.util.OptionalInt;
  *
  * <ul>
  *   <li>each group includes a controller or uses ZooKeeper;
- *   <li>each KRaft node lists its voters; and
+ *   <li>each KRaft node lists its voters or its controller bootstrap servers; and
  *   <li>either each group has its own cluster id, or every node sets {@code offsets.topic.replication.factor} and each group has enough
  *       brokers for its configured replication factors and min ISR.
  * </ul>

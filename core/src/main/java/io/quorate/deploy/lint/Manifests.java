@@ -59,11 +59,37 @@ final class Manifests {
         return room;
     }
 
-    Optional<Yaml> composeFile(String name) {
-        return composeFiles.entrySet().stream()
-                .filter(file -> PathNames.same(file.getKey(), name))
-                .map(Map.Entry::getValue)
-                .findFirst();
+    /** The file that a name means: the one beside the referring file, or else the only one with that suffix, unless it is another project's. */
+    Optional<String> resolve(String name, Place from, Set<String> files) {
+        String beside = PathNames.beside(from.file(), name);
+        String suffix = "/" + PathNames.normalize(name);
+        return files.stream()
+                .filter(file -> PathNames.normalize(file).equals(beside))
+                .findFirst()
+                .or(() -> {
+                    List<String> similar = files.stream()
+                            .filter(file -> ("/" + PathNames.normalize(file)).endsWith(suffix))
+                            .toList();
+                    return similar.stream()
+                            .findFirst()
+                            .filter(file -> similar.size() == 1 && !isOfAProject(file, name));
+                });
+    }
+
+    private boolean isOfAProject(String file, String name) {
+        return composeFiles.keySet().stream()
+                .anyMatch(other ->
+                        !other.equals(file) && PathNames.beside(other, name).equals(PathNames.normalize(file)));
+    }
+
+    /** Environments repeat names, so the ConfigMap in the workload's directory comes first. */
+    Optional<Resource> configMap(String name, Workload workload) {
+        String directory = PathNames.directory(workload.document().place().file());
+        return resources("ConfigMap").stream()
+                .filter(map -> map.name().equals(name)
+                        && PathNames.directory(map.document().place().file()).equals(directory))
+                .findFirst()
+                .or(() -> resource("ConfigMap", name));
     }
 
     List<Resource> resources(String kind) {

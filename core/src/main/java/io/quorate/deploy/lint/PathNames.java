@@ -1,14 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.regex.Pattern;
+
 /** Compares the name of a given file with how another file refers to it. */
 final class PathNames {
+    private static final Pattern ABSOLUTE = Pattern.compile("([A-Za-z]:)?[/\\\\]");
+
     private PathNames() {}
 
-    static boolean same(String given, String reference) {
-        String wanted = reference.startsWith("./") ? reference.substring(2) : reference;
-        String has = given.startsWith("./") ? given.substring(2) : given;
-        return has.equals(wanted) || has.endsWith("/" + wanted);
+    /** The normalized name of what a file refers to. */
+    static String beside(String file, String reference) {
+        return normalize(ABSOLUTE.matcher(reference).lookingAt() ? reference : directory(file) + reference);
+    }
+
+    /** With forward slashes, and without needless dots. */
+    static String normalize(String name) {
+        Deque<String> parts = new ArrayDeque<>();
+        for (String part : name.replace('\\', '/').split("/+", -1)) {
+            if (part.equals("..") && !parts.isEmpty() && !parts.getLast().equals("..")) {
+                parts.removeLast();
+            } else if (!part.equals(".")) {
+                parts.add(part);
+            }
+        }
+        return String.join("/", parts);
     }
 
     /** With its last slash; empty if there is none. */

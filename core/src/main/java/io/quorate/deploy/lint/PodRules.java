@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 final class PodRules implements Rules {
     private static final int LEAST_GRACE = 31;
     private static final int USUAL_GRACE = 30;
+    private static final String IF_ROOM =
+            "If each pod can have its own machine, and reach its volume from there (otherwise it stays Pending), ";
 
     @Override
     public void check(Cluster cluster, Findings findings) {
@@ -98,7 +100,7 @@ final class PodRules implements Rules {
                     LintRule.K23,
                     workload.place(workload.pod()),
                     "nothing keeps pods of " + workload.name() + " apart: they may all be scheduled on one machine",
-                    "Require podAntiAffinity by kubernetes.io/hostname");
+                    IF_ROOM + "require podAntiAffinity by kubernetes.io/hostname");
         } else if (workload.hasControllers()) {
             findings.warning(
                     LintRule.K23,
@@ -106,7 +108,7 @@ final class PodRules implements Rules {
                     "pods of " + workload.name()
                             + " have only soft anti-affinity: if two of three controllers share a machine, losing it loses"
                             + " the quorum",
-                    "Make the anti-affinity required for controllers");
+                    IF_ROOM + "make the anti-affinity required for controllers");
         }
     }
 

@@ -32,7 +32,7 @@ final class PodVariables {
     Map<String, Setting> read() {
         for (Yaml from : workload.container().at("envFrom").items()) {
             String name = from.at("configMapRef", "name").textOr("");
-            Optional<Resource> map = found.resource("ConfigMap", name);
+            Optional<Resource> map = found.configMap(name, workload);
             map.ifPresent(resource -> resource.document()
                     .at("data")
                     .entries()
@@ -68,7 +68,7 @@ final class PodVariables {
         }
         String map = from.at("configMapKeyRef", "name").textOr("");
         String key = from.at("configMapKeyRef", "key").textOr("");
-        return found.resource("ConfigMap", map)
+        return found.configMap(map, workload)
                 .flatMap(resource -> resource.document().at("data", key).text());
     }
 

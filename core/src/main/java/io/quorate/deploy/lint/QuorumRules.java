@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Who votes: K05 to K07, and the host of a voter in Compose, K28. */
 final class QuorumRules implements Rules {
-    private static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
+    static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
     private static final Set<String> ITSELF = Set.of("localhost", "127.0.0.1", "::1");
 
     /** The controllers by id, and the ids of those that count themselves as voters. */
@@ -73,7 +73,7 @@ final class QuorumRules implements Rules {
                     LintRule.K05,
                     node.placeOf(Voter.KEY),
                     "controller " + own.get() + " is not among the voters " + ids + ": it does not start",
-                    "List all controllers, with their node.id");
+                    "For a new cluster, list all controllers, with their node.id" + Remedies.KEEP_VOTERS);
         }
         if (known.isEmpty()) {
             return;
@@ -89,7 +89,7 @@ final class QuorumRules implements Rules {
                     Voter.KEY,
                     Voter.KEY + " lists " + ids + ", but the controllers are " + controllers.keySet()
                             + ": unlisted controllers never vote, or no majority can form",
-                    "List exactly the controllers, the same on every node");
+                    "For a new cluster, list exactly the controllers, the same on every node" + Remedies.KEEP_VOTERS);
             return;
         }
         if (haveNames(cluster)) {
@@ -166,7 +166,8 @@ final class QuorumRules implements Rules {
                     BOOTSTRAP,
                     Voter.KEY + " and " + BOOTSTRAP
                             + " are both set: the quorum is static, so no controller can be added later",
-                    "Set only one of them");
+                    "For a new cluster, set only one of them; an existing one needs " + Voter.KEY
+                            + " until kraft.version is 1 (docs/one-to-three.md#if-your-quorum-is-static)");
         } else if (node.isController() && node.stockEntryPoint && node.image.facts.isTrue("static")) {
             findings.error(
                     LintRule.K06,

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /** Where brokers stand: K24. */
 final class RackRules implements Rules {
     private static final String RACK = "broker.rack";
-    private static final String FIX = "Set broker.rack on every broker to its rack or zone";
+    private static final String FIX = "Set broker.rack on every broker to its rack or zone" + Remedies.REASSIGN;
 
     @Override
     public void check(Cluster cluster, Findings findings) {

@@ -40,7 +40,9 @@ final class ServiceRules implements Rules {
                             ? workload.name() + " has no serviceName: its pods have no DNS names"
                             : "service " + name.textOr("") + " of " + workload.name()
                                     + " is missing: its pods have no DNS names",
-                    "Add a headless Service, and name it in serviceName");
+                    name.isMissing()
+                            ? "Add a headless Service, and name it in serviceName" + Remedies.RECREATE
+                            : "Add a headless Service named " + name.textOr(""));
         }
         service.ifPresent(found -> headless(workload, found, findings));
         boolean wait = !workload.spec().at("podManagementPolicy").is("Parallel");
@@ -52,7 +54,7 @@ final class ServiceRules implements Rules {
                     "pods of " + workload.name()
                             + " start one after another: the first never becomes ready, because it cannot form a"
                             + " quorum alone",
-                    "Set podManagementPolicy: Parallel");
+                    "Set podManagementPolicy: Parallel" + Remedies.RECREATE);
         }
     }
 
@@ -64,7 +66,7 @@ final class ServiceRules implements Rules {
                     service.place(spec),
                     "service " + service.name() + " of " + workload.name()
                             + " is not headless: the pods have no individual DNS names",
-                    "Set clusterIP: None");
+                    "Set clusterIP: None; an existing Service rejects this change, so recreate it once no client uses its IP address");
         } else if (!spec.at("publishNotReadyAddresses").isTrue()
                 && workload.replicas() > 1
                 && workload.hasControllers()) {
@@ -157,7 +159,7 @@ final class ServiceRules implements Rules {
     private static void open(Resource service, Yaml port, String type, String listener, Findings findings) {
         String breaks = "service " + service.name() + " (" + type + ") exposes listener "
                 + listener.replaceFirst(",", " outside the cluster,");
-        String fix = "Expose only listeners that use SSL or SASL_SSL";
+        String fix = "For a new cluster, expose only listeners that use SSL or SASL_SSL" + Remedies.ADD_LISTENER;
         if (type.equals("NodePort")) {
             findings.warning(LintRule.K27, service.place(port), breaks, fix);
         } else {

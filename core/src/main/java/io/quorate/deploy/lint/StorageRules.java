@@ -47,12 +47,29 @@ final class StorageRules implements Rules {
         return node.isComplete ? List.of(USUAL) : List.of();
     }
 
-    private static String says(KafkaNode node, String dir) {
+    private static boolean hasDefaultDir(KafkaNode node) {
         Setting setting = node.settings.get(DIRS);
-        if (setting == null ? node.isSet("log.dir") : !setting.ofImage()) {
-            return "records are in " + dir;
+        return setting == null ? !node.isSet("log.dir") : setting.ofImage();
+    }
+
+    private static String says(KafkaNode node, String dir) {
+        return (hasDefaultDir(node) && node.hasAllVariables ? DIRS + " is not set, so " : "") + "records are in " + dir;
+    }
+
+    /** Variables that were not read may put the records on a volume, if there is one. */
+    private static void report(KafkaNode node, LintFinding.Place place, String breaks, String fix, Findings findings) {
+        boolean isUnknown = hasDefaultDir(node) && !node.hasAllVariables;
+        String text = isUnknown ? "unless a variable that is not in these files sets " + DIRS + ", " + breaks : breaks;
+        if (isUnknown && Mount.of(node).stream().anyMatch(Mount::isForRecords)) {
+            findings.warning(LintRule.K17, node, place, text, fix);
+        } else {
+            findings.error(LintRule.K17, node, place, text, fix);
         }
-        return DIRS + " is not set, so records are in " + dir;
+    }
+
+    /** A stopped container keeps its own files, but a pod does not. */
+    private static String ontoVolume(KafkaNode node, String fix) {
+        return isPod(node) ? Remedies.afterDrain(fix) : Remedies.afterMove(fix);
     }
 
     private static void dir(KafkaNode node, String dir, List<Mount> mounts, boolean kept, Findings findings) {
@@ -65,42 +82,42 @@ final class StorageRules implements Rules {
             }
         } else if (isHidden(node, dir, mount.get())) {
             String own = node.image.facts.text("volume");
-            findings.error(
-                    LintRule.K17,
+            report(
                     node,
                     mount.get().place(),
                     "the image declares a volume at " + own + ", which hides the one at "
                             + mount.get().path() + ": records are lost "
                             + (isPod(node) ? "with the pod" : "after docker compose down"),
-                    "Mount the volume at " + own + (isPod(node) ? ", with a subPath" : ""));
+                    ontoVolume(node, "mount the volume at " + own + (isPod(node) ? ", with a subPath" : "")),
+                    findings);
         } else if (mount.get().kind() == Mount.Kind.TEMPORARY) {
-            findings.error(
-                    LintRule.K17,
+            report(
                     node,
-                    DIRS,
+                    node.placeOf(DIRS),
                     says(node, dir) + ", which is deleted with the " + (isPod(node) ? "pod" : "container"),
-                    isPod(node) ? "Use volumeClaimTemplates" : "Mount a named volume there");
+                    Remedies.afterDrain(isPod(node) ? "use volumeClaimTemplates" : "mount a named volume there"),
+                    findings);
         } else if (dir.contains(HOST)
                 && !isPod(node)
                 && node.service.at("hostname").isMissing()) {
-            findings.error(
-                    LintRule.K17,
+            report(
                     node,
-                    DIRS,
+                    node.placeOf(DIRS),
                     says(node, dir)
                             + ": each new container gets a different directory, so the broker starts empty after"
                             + " every docker compose down or configuration change",
-                    "Set log.dirs=" + mount.get().path() + "/records");
+                    Remedies.afterMove("set log.dirs=" + mount.get().path() + "/records"),
+                    findings);
         } else if (mount.get().kind() == Mount.Kind.CLAIM
                 && dir.equals(mount.get().path())) {
-            findings.error(
-                    LintRule.K17,
+            report(
                     node,
-                    DIRS,
+                    node.placeOf(DIRS),
                     says(node, dir)
                             + ", the mount point itself: a lost+found directory, which many file systems create,"
                             + " stops the broker",
-                    "Set log.dirs=" + dir + "/records");
+                    Remedies.afterMove("set log.dirs=" + dir + "/records"),
+                    findings);
         }
     }
 
@@ -125,17 +142,11 @@ final class StorageRules implements Rules {
         String better = volume.map(mount ->
                         mount.path().replaceAll("/$", "") + (mount.kind() == Mount.Kind.CLAIM ? "/records" : ""))
                 .orElse(ofImage);
-        findings.error(
-                LintRule.K17,
-                node,
-                DIRS,
-                says(node, dir) + lost,
-                better.isEmpty()
-                        ? "Set log.dirs to a persistent directory"
-                        : "Set log.dirs=" + better
-                                + (!ofImage.isEmpty() && dir.startsWith(ofImage) && volume.isPresent()
-                                        ? ", or mount the volume at " + ofImage
-                                        : ""));
+        String orMount = !ofImage.isEmpty() && dir.startsWith(ofImage) && volume.isPresent()
+                ? ", or mount the volume at " + ofImage
+                : "";
+        String fix = better.isEmpty() ? "set log.dirs to a persistent directory" : "set log.dirs=" + better + orMount;
+        report(node, node.placeOf(DIRS), says(node, dir) + lost, ontoVolume(node, fix), findings);
     }
 
     private static void noVolume(KafkaNode node, Findings findings) {
@@ -149,7 +160,7 @@ final class StorageRules implements Rules {
                 node,
                 node.place,
                 "no volume is mounted for records: they are lost after docker compose down",
-                "Mount a named volume" + (better.isEmpty() ? " at log.dirs" : " at " + better));
+                Remedies.afterMove("mount a named volume at " + (better.isEmpty() ? DIRS : better)));
     }
 
     /** It is emptied when a machine starts, so no volume is mounted there; K17 names a better one. */
@@ -173,7 +184,7 @@ final class StorageRules implements Rules {
                         mount.place(),
                         node.name + " and " + other + " keep their records in the same " + mount.source()
                                 + ": the second one does not start",
-                        "Give each node its own volume");
+                        "Give each node its own volume; leave an existing one with the node that its meta.properties names");
             }
         }
     }
@@ -186,7 +197,7 @@ final class StorageRules implements Rules {
                     workload.name()
                             + " is a Deployment: its pods have no stable names or volumes, and a new pod starts"
                             + " before the old one has stopped",
-                    "Use a StatefulSet with volumeClaimTemplates");
+                    Remedies.afterDrain("use a StatefulSet with volumeClaimTemplates"));
             return;
         }
         boolean other = workload.pod().at("volumes").items().stream()
@@ -198,7 +209,7 @@ final class StorageRules implements Rules {
                     LintRule.K18,
                     workload.place(workload.spec()),
                     workload.name() + " has no volumeClaimTemplates: records are lost with each pod",
-                    "Add volumeClaimTemplates, and put log.dirs below the mount");
+                    Remedies.afterDrain("add volumeClaimTemplates, and put log.dirs below the mount"));
         }
         for (Yaml volume : workload.pod().at("volumes").items()) {
             boolean shared = !volume.at("hostPath").isMissing()
@@ -209,7 +220,7 @@ final class StorageRules implements Rules {
                         workload.place(volume),
                         "all pods of " + workload.name() + " keep their records in the same volume: the second one on a"
                                 + " machine does not start",
-                        "Use volumeClaimTemplates");
+                        Remedies.afterDrain("use volumeClaimTemplates"));
             }
         }
     }

@@ -56,7 +56,7 @@ final class StrimziRules implements Rules {
                     node,
                     node.storage.at("type").place(),
                     "storage is ephemeral: the records of a node are lost with its pod",
-                    "Set type: persistent-claim, with a size");
+                    Remedies.afterDrain("set type: persistent-claim, with a size"));
         }
     }
 
@@ -78,7 +78,7 @@ final class StrimziRules implements Rules {
                         listener.place(),
                         "listener " + listener.at("name").textOr("")
                                 + " is exposed outside the cluster without encryption",
-                        "Set tls: true");
+                        "For a new listener, set tls: true" + Remedies.ADD_LISTENER);
             }
         }
         kafka.document().at("spec", "kafka", "config").entries().forEach((key, value) -> {
@@ -113,7 +113,8 @@ final class StrimziRules implements Rules {
                     replicas.place(),
                     "topic " + topic.name()
                             + " has one replica: it is offline while that broker restarts, and lost if its disk fails",
-                    "Set replicas: " + Math.min(3, brokers.orElse(3)));
+                    "Set replicas: " + Math.min(3, brokers.orElse(3))
+                            + "; an existing topic also needs a reassignment, unless the operator uses Cruise Control");
         }
         if (count > 1 && minIsr.number().orElse(0) >= count) {
             findings.error(

@@ -16,6 +16,16 @@ record Voter(String id, String host, String port) {
                 .toList();
     }
 
+    /** The host of each controller that a node names, as a static voter or else as a bootstrap server. */
+    static List<String> hosts(KafkaNode node) {
+        return node.isSet(KEY)
+                ? of(node).stream().map(Voter::host).toList()
+                : node.list(QuorumRules.BOOTSTRAP).stream()
+                        .filter(text -> !text.contains("$"))
+                        .map(text -> text.replaceFirst(":\\d+$", ""))
+                        .toList();
+    }
+
     static Optional<Voter> parse(String text) {
         int at = text.indexOf('@');
         int colon = text.lastIndexOf(':');

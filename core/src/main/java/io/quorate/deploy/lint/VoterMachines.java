@@ -9,11 +9,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Voters that share a machine: K08, and K13 beside it. Other rules do not count the nodes of a properties file, because it describes only
+ * Voters that share a machine: K08. Other rules do not count the nodes of a properties file, because it describes only
  * one. These are warnings, as such a cluster works and is usual for development.
  */
 final class VoterMachines implements Rules {
-    private static final String OFFSETS = "offsets.topic.replication.factor";
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[?::1]?");
 
     @Override
@@ -47,15 +46,7 @@ final class VoterMachines implements Rules {
                 "voters " + String.join(", ", ids) + " are on one machine, " + machine + ": "
                         + (2 * ids.size() >= voters ? "losing it loses the quorum" : "they fail together")
                         + (voters == 2 ? ", and two controllers tolerate no failure" : ""),
-                "Run three or five controllers, each on its own machine, unless it is for development only");
-        if (node.isBroker() && node.isController() && node.number(OFFSETS).orElse(0) == 1) {
-            findings.warning(
-                    LintRule.K13,
-                    node,
-                    OFFSETS,
-                    OFFSETS + " is 1, but there are " + voters
-                            + " nodes: the loss of one broker breaks consumer groups",
-                    "Set " + OFFSETS + "=" + Math.min(voters, 3) + " if the other voters are brokers too");
-        }
+                Remedies.ofQuorum(
+                        "run three or five controllers, each on its own machine, unless it is for development only"));
     }
 }

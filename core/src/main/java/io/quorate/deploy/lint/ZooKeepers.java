@@ -79,7 +79,7 @@ final class ZooKeepers implements Rules {
                         CONNECT,
                         CONNECT + " lists " + String.join(" and ", alone)
                                 + ", which do not form an ensemble: each broker may end up in a separate cluster",
-                        "List only one of them, or set ZOOKEEPER_SERVERS (ZOO_SERVERS for the zookeeper image) on each");
+                        "List only the one that holds the topics or, for a new cluster, set ZOOKEEPER_SERVERS (ZOO_SERVERS for the zookeeper image) on each");
             }
         }
     }

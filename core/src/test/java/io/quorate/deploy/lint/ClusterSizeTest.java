@@ -66,7 +66,8 @@ class ClusterSizeTest {
                 .with(OFFSETS, OFFSETS + "      KAFKA_MIN_INSYNC_REPLICAS: 2\n");
 
         assertThat(one.verdicts()).containsExactly("WARNING K12", "ERROR K11");
-        assertThat(one.fixedBy(LintRule.K11)).containsExactly("Set KAFKA_MIN_INSYNC_REPLICAS=1");
+        assertThat(one.fixedBy(LintRule.K11))
+                .containsExactly("Set KAFKA_MIN_INSYNC_REPLICAS=1" + Remedies.STORED_MIN_ISR);
     }
 
     @Test
@@ -94,7 +95,10 @@ class ClusterSizeTest {
         String factor = "      KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1\n";
         EditedFile old = EditedFile.found("transactions-one-broker.yml").with(OFFSETS, OFFSETS + factor);
 
-        assertThat(old.fixedBy(LintRule.K14)).containsExactly("Set KAFKA_TRANSACTION_STATE_LOG_MIN_ISR=1");
+        assertThat(old.fixedBy(LintRule.K14))
+                .containsExactly(
+                        "Set KAFKA_TRANSACTION_STATE_LOG_MIN_ISR=1"
+                                + "; then also set min.insync.replicas on __transaction_state with configs(), because an existing topic keeps its value");
         assertThat(old.with("cp-kafka:7.6.1", "cp-kafka:7.7.0").saidBy(LintRule.K14))
                 .isEmpty();
     }

@@ -115,7 +115,8 @@ class ImageBehaviourTest {
         String grace = "    stop_grace_period: 2m\n";
 
         assertThat(named.verdicts()).contains("ERROR K17");
-        assertThat(named.fixedBy(LintRule.K17)).containsExactly("Set KAFKA_LOG_DIRS=/kafka/records");
+        assertThat(named.fixedBy(LintRule.K17))
+                .containsExactly(Remedies.afterMove("set KAFKA_LOG_DIRS=/kafka/records"));
         assertThat(named.with(grace, grace + "    hostname: kafka\n").saidBy(LintRule.K17))
                 .isEmpty();
     }
@@ -174,6 +175,8 @@ class ImageBehaviourTest {
     @Test
     void aMisspelledPropertyIsAskedFor() {
         assertThat(EditedFile.found("typing-mistakes.yml").report().describe())
-                .contains("Did you mean default.replication.factor?\n", "Did you mean min.insync.replicas?\n");
+                .contains(
+                        "Did you mean default.replication.factor? Check each value first",
+                        "Did you mean min.insync.replicas? Check each value first");
     }
 }

@@ -29,7 +29,9 @@ class OtherImagesTest {
                 compose("debezium/kafka:2.7", "    environment: [ZOOKEEPER_CONNECT=zookeeper, KAFKA_BROKER_ID=1]\n");
 
         assertThat(one.saidBy(LintRule.K25)).isEmpty();
-        assertThat(one.with("BROKER_ID=1", "BROKER_ID=2").fixedBy(LintRule.K25)).containsExactly("Use BROKER_ID");
+        assertThat(one.with("BROKER_ID=1", "BROKER_ID=2").fixedBy(LintRule.K25))
+                .containsExactly(
+                        "For a new node, use BROKER_ID; an existing node must keep the value that it runs with");
     }
 
     @Test
@@ -69,7 +71,7 @@ class OtherImagesTest {
     void noVolumeIsToBeMountedInATemporaryDirectory() {
         assertThat(compose("apache/kafka:4.1.0", "    environment: [KAFKA_NODE_ID=1]\n")
                         .fixedBy(LintRule.K28))
-                .containsExactly("Mount a named volume at /var/lib/kafka/data");
+                .containsExactly(Remedies.afterMove("mount a named volume at /var/lib/kafka/data"));
     }
 
     @Test
