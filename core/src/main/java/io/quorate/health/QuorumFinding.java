@@ -218,7 +218,7 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Run three or five controllers.";
+            return "Grow to three or five controllers as in docs/one-to-three.md. Never edit the voters of a running quorum.";
         }
     }
 }

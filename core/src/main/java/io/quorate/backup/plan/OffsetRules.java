@@ -333,8 +333,9 @@ final class OffsetRules {
                 : new Not(
                         doubt,
                         Reasons.concat(
-                                Steps.consent(item, SKIPPING),
-                                "; or back up and restore with Quorate.connect and READ on the topic; or " + RESET));
+                                "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or "
+                                        + RESET + "; or, to risk the skip, ",
+                                Steps.consent(item, SKIPPING)));
     }
 
     private static Wanted inRange(CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
