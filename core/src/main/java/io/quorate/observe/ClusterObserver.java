@@ -88,7 +88,7 @@ public final class ClusterObserver {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterState observe() {
-        return new Observation(timeout == null ? calls : calls.within(timeout), request).read(time.now());
+        return new Observation(timeout == null ? calls : calls.within(timeout), request).read(time);
     }
 
     /** Builds a {@link ClusterObserver}. Not thread-safe. */

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -25,7 +26,8 @@ import java.util.function.Supplier;
 
 /** One run of a {@link ClusterObserver}, with calls that share its timeout. */
 final class Observation {
-    private static final Duration SPREADS_WITHIN = Duration.ofMillis(500);
+    /** Together about half a second, within which a new default reaches every broker. */
+    private static final List<Integer> PAUSES_MS = List.of(16, 32, 64, 128, 256);
 
     private final AdminCalls calls;
     private final Request request;
@@ -50,7 +52,8 @@ final class Observation {
                 calls, request.configs().keys(), request.configs().topics());
     }
 
-    ClusterState read(Instant observedAt) {
+    ClusterState read(Time time) {
+        Instant observedAt = time.now();
         BrokerReader.Registered registered = new BrokerReader(calls).read();
         ClusterState.Builder state =
                 ClusterState.builder(registered.clusterId(), observedAt).brokers(registered.brokers());
@@ -71,22 +74,38 @@ final class Observation {
         ClusterState read = EndedReassignments.resolve(
                 state.build(), names -> reader.askTopics(names, Set.of()).get().orElse(Map.of()));
         return withSettledDefaults(
-                withRelease(new ChangedTopics(calls, reader, configReader).resolve(read, listed.orElse(Set.of()))));
+                withRelease(new ChangedTopics(calls, reader, configReader).resolve(read, listed.orElse(Set.of()))),
+                this::rereadDefaults,
+                time);
     }
 
     /** A default that is still spreading looks like one that a broker ignores, so both are read again, unless a broker did not answer. */
-    private ClusterState withSettledDefaults(ClusterState read) {
-        if (!read.brokerConfigs().isComplete() || IgnoredDefaults.byBroker(read).isEmpty()) {
-            return read;
+    static ClusterState withSettledDefaults(
+            ClusterState read, Function<ClusterState, Optional<ClusterState>> reread, Time time) {
+        ClusterState state = read;
+        for (int millis : PAUSES_MS) {
+            if (!state.brokerConfigs().isComplete()
+                    || IgnoredDefaults.byBroker(state).isEmpty()) {
+                break;
+            }
+            Poller.pause(time, Duration.ofMillis(millis), "the cluster-wide defaults");
+            Optional<ClusterState> next = reread.apply(state);
+            if (next.isEmpty()) {
+                break;
+            }
+            state = next.get();
         }
-        Poller.pause(Time.system(), SPREADS_WITHIN, "the cluster-wide defaults");
+        return state;
+    }
+
+    private Optional<ClusterState> rereadDefaults(ClusterState read) {
         var defaults = configReader.askClusterDefaults().get();
         var brokers = configReader.askBrokers(read.onlineBrokers()).get();
         return defaults.isComplete() && brokers.isComplete()
-                ? ConfigReader.addTo(read.toBuilder(), brokers)
+                ? Optional.of(ConfigReader.addTo(read.toBuilder(), brokers)
                         .clusterDefaults(defaults)
-                        .build()
-                : read;
+                        .build())
+                : Optional.empty();
     }
 
     /** Adds what tells the brokers' release, if writes depend on it. It was not requested, so a failure leaves no gap. */
