@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,34 @@ class FillingDiskIT {
                     run.cancel();
                     assertThat(run.await(PATIENCE).isSuccess()).isFalse();
                 }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.9.2", KafkaDistribution.CURRENT})
+    void aGrowthOntoFourDisksPutsItsLargeReplicasOnDifferentOnes(String release) throws Exception {
+        try (SmallDisks disks = SmallDisks.create()) {
+            var four =
+                    Stream.of(1, 2, 3, 4).map(dir -> disks.mount(2, dir, 100)).toList();
+            try (TestCluster cluster = builder(release, 2, disks).logDirs(4).start()) {
+                int[] megabytes = {1, 1, 1, 50, 51};
+                for (int i = 0; i < megabytes.length; i++) {
+                    KafkaBugsIT.create(cluster, "events" + i, List.of(1), megabytes[i]);
+                }
+                Reassignments moves = moves(cluster).throttle(FAST);
+                DurabilityPolicy policy = DurabilityPolicy.builder()
+                        .replicationFactor(2)
+                        .minInSyncReplicas(1)
+                        .controllers(1)
+                        .build();
+
+                try (var run = moves.start(moves.plan(policy))) {
+                    run.await(PATIENCE).requireSuccess();
+                }
+
+                assertThat(four).filteredOn(disk -> disk.usage() > 0.4).hasSize(2);
+                assertThat(heard.toString()).doesNotContain(CANCELLED, "could not choose");
             }
         }
     }

@@ -76,6 +76,10 @@ final class ControllerModel implements ModelGateway {
     private Supplier<CallFault> weather = CallFault::none;
     private Map<String, Topic> known = Map.of();
     private long piece = 40 * MB;
+
+    /** How often all topics were listed. */
+    int listings;
+
     private int calls;
     private int mostAdding = 1;
     private int slots = Integer.MAX_VALUE;
@@ -235,6 +239,7 @@ final class ControllerModel implements ModelGateway {
                 seen.reassignments(Observed.present(ongoing()));
             }
             if (sections.contains(Section.TOPICS)) {
+                listings++;
                 Map<String, Topic> some = new HashMap<>(outdated.isEmpty() ? known : outdated.remove(0));
                 some.keySet().removeIf(wanted.negate());
                 seen.topics(Observed.present(some));
@@ -264,6 +269,14 @@ final class ControllerModel implements ModelGateway {
             copy();
             return restrictions.apply(seen.build(), sections);
         });
+    }
+
+    @Override
+    public ClusterState observeOnly(Set<Section> sections, Set<String> topics, Set<Integer> nodes) {
+        int before = listings;
+        ClusterState state = ModelGateway.super.observeOnly(sections, topics, nodes);
+        listings = before;
+        return state;
     }
 
     @Override
@@ -337,6 +350,9 @@ final class ControllerModel implements ModelGateway {
         }
         Optional<KafkaException> rejection = cordons.rejection(target.get());
         if (rejection.isEmpty()) {
+            target.get().stream()
+                    .filter(node -> !partition.replicas.contains(node))
+                    .forEach(node -> logDirs.create(name, node));
             partition.reassign(target.get(), rules, online);
         }
         return rejection;
@@ -426,6 +442,7 @@ final class ControllerModel implements ModelGateway {
     <T> T call(Map<TopicPartition, KafkaException> refusals, CallFault.Effect<T> effect) {
         calls++;
         cordons.tick();
+        logDirs.forgetRemoved(partitions);
         try {
             CallFault fault = faults.get(calls);
             return (fault == null ? weather.get() : fault).apply(effect, refusals);

@@ -5,14 +5,18 @@ import io.quorate.cluster.LogDir;
 import io.quorate.reassignment.plan.LogDirMove;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 
 /** The log dirs of a {@link ControllerModel}: one, and those that replicas were moved to. */
 final class LogDirModel {
@@ -35,6 +39,35 @@ final class LogDirModel {
     private long usable = 1L << 40;
     private Runnable event = () -> {};
     private Optional<KafkaException> refusal = Optional.empty();
+
+    /** The log dirs of brokers that place new replicas as Kafka does: where they were told to, or else by count. */
+    private final Map<Integer, Map<String, Set<TopicPartition>>> placed = new HashMap<>();
+
+    /** What those brokers were told about replicas that they do not have yet. */
+    final Map<Map.Entry<TopicPartition, Integer>, String> preferred = new HashMap<>();
+
+    /** Gives an empty broker disks of {@link #total} bytes: {@code /data}, {@code /data2} and so on. */
+    void disks(int node, int count) {
+        for (int i = 1; i <= count; i++) {
+            String path = i == 1 ? "/data" : "/data" + i;
+            placed.computeIfAbsent(node, any -> new LinkedHashMap<>()).put(path, new HashSet<>());
+            otherFiles.put(node + path, 0L);
+        }
+    }
+
+    void create(TopicPartition name, int node) {
+        var own = placed.getOrDefault(node, Map.of());
+        Optional.ofNullable(preferred.remove(Map.entry(name, node)))
+                .map(own::get)
+                .or(() -> own.values().stream().min(Comparator.comparingInt(Set::size)))
+                .ifPresent(dir -> dir.add(name));
+    }
+
+    void forgetRemoved(Map<TopicPartition, PartitionModel> partitions) {
+        placed.forEach((node, own) -> own.values()
+                .forEach(dir -> dir.removeIf(name -> !partitions.containsKey(name)
+                        || !partitions.get(name).replicas.contains(node))));
+    }
 
     void usable(long bytes) {
         usable = bytes;
@@ -64,8 +97,15 @@ final class LogDirModel {
     Map<LogDirMove, KafkaException> move(Collection<LogDirMove> asked) {
         Map<LogDirMove, KafkaException> refused = new HashMap<>();
         for (LogDirMove move : asked) {
+            TopicPartition name = new TopicPartition(move.topic(), move.partition());
+            var own = placed.get(move.broker());
             if (refusal.isPresent()) {
                 refused.put(move, refusal.get());
+            } else if (own != null
+                    && !strays.containsKey(name)
+                    && own.values().stream().noneMatch(dir -> dir.contains(name))) {
+                preferred.put(Map.entry(name, move.broker()), move.logDir());
+                refused.put(move, new ReplicaNotAvailableException("no " + name));
             } else if (copier.isPresent() && move.logDir().equals("/data")) {
                 futures.keySet().removeIf(copy -> copy.partition() == move.partition());
             } else if (copier.isPresent()) {
@@ -110,6 +150,10 @@ final class LogDirModel {
             Map<String, Map<TopicPartition, Long>> byDir = new HashMap<>();
             byDir.put("/data", sizes);
             spare.forEach(path -> byDir.put(path, new HashMap<>()));
+            placed.getOrDefault(node, Map.of()).forEach((path, names) -> {
+                var content = byDir.computeIfAbsent(path, any -> new HashMap<>());
+                names.forEach(name -> content.put(name, Objects.requireNonNullElse(sizes.remove(name), 0L)));
+            });
             moves.stream().filter(move -> move.broker() == node).forEach(move -> {
                 TopicPartition name = new TopicPartition(move.topic(), move.partition());
                 Long size = sizes.remove(name);

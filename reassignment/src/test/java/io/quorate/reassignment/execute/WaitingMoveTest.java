@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a run reads while its only move is in flight, and what it must still notice. */
+/** What a run reads while it waits for its copies, and what it must still notice. */
 class WaitingMoveTest {
     private static final long MB = ControllerModel.MB;
 
@@ -91,6 +92,76 @@ class WaitingMoveTest {
         });
 
         assertThat(rig.run(cluster, plan).isSuccess()).isTrue();
+    }
+
+    @Test
+    void movesThatWaitForTheirTurnCauseFewListings() {
+        ReassignmentPlan plan = fiveSlowMoves();
+        List<Integer> listings = new ArrayList<>();
+        from(5, () -> {
+            if (seconds() < 65) {
+                listings.add(cluster.listings);
+            } else {
+                cluster.copying(1_000);
+            }
+        });
+
+        rig.run(cluster, plan).requireSuccess();
+
+        assertThat(Collections.max(listings) - listings.get(0)).isBetween(4, 7);
+        assertThat(cluster.replicas().values()).containsOnly(List.of(1, 3));
+    }
+
+    @Test
+    void aFillingDiskIsNoticedAsEarlyWhileMovesWaitForTheirTurn() {
+        ReassignmentPlan plan = fiveSlowMoves();
+        cluster.logDirs.total = 5_000 * MB;
+        cluster.usable(4_000);
+        from(20, () -> {
+            cluster.usable(100);
+            if (seconds() >= 22) {
+                rig.detach();
+            }
+        });
+
+        rig.run(cluster, plan);
+
+        assertThat(cluster.submitted()).as("a start and a cancellation").isEqualTo(2);
+        assertThat(cluster.ongoing()).isEmpty();
+    }
+
+    @Test
+    void theNextMoveStartsAsSoonAsAPauseEnds() {
+        ReassignmentPlan plan = fiveSlowMoves();
+        rig.with(builder ->
+                builder.limits(AdmissionLimits.builder().replicasIntoBroker(2).build()));
+        from(5, () -> {
+            rig.control().setPaused(seconds() < 40);
+            if (seconds() == 6) {
+                cluster.partitions.values().stream()
+                        .filter(one -> !one.adding.isEmpty())
+                        .skip(1)
+                        .forEach(one -> one.copied.put(3, one.size));
+            }
+            if (seconds() >= 41) {
+                rig.detach();
+            }
+        });
+
+        rig.run(cluster, plan);
+
+        assertThat(cluster.submitted()).isEqualTo(3);
+    }
+
+    private ReassignmentPlan fiveSlowMoves() {
+        rig.with(builder ->
+                builder.limits(AdmissionLimits.builder().replicasIntoBroker(1).build()));
+        List.of("a", "b", "c", "d").forEach(name -> cluster.topic(name, 1, List.of(List.of(1, 2))));
+        cluster.copying(1);
+        cluster.partitions.replaceAll((name, old) -> new PartitionModel(List.of(1, 2), 1_000 * MB));
+        return Plans.of(
+                cluster,
+                cluster.partitions.keySet().stream().collect(Collectors.toMap(name -> name, name -> List.of(1, 3))));
     }
 
     private void fallBehind(String topic) {

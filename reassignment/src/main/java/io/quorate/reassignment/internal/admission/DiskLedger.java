@@ -5,6 +5,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,25 @@ public final class DiskLedger {
                         .findFirst());
         return new Copy(
                 new Place(broker, target.map(LogDir::path)), size, Math.max(0, ProgressMeter.size(dirs, broker, name)));
+    }
+
+    /**
+     * Returns a copy in a log dir where it fits: the {@code preferred} one, or else the one with the most room. Empty while the broker has
+     * yet to place another copy, because this one would change the counts by which that one was checked.
+     */
+    Optional<Copy> inLogDirWithRoom(Copy copy, Optional<String> preferred) {
+        int broker = copy.place().broker();
+        if (toCome.getOrDefault(copy.place(), 0L) > 0) {
+            return Optional.empty();
+        }
+        Function<LogDir, Place> place = dir -> new Place(broker, Optional.of(dir.path()));
+        return dirs.getOrDefault(broker, List.of()).stream()
+                .filter(dir -> dir.problem().isEmpty() && !dir.cordoned())
+                .sorted(Comparator.comparingLong(dir -> toCome.getOrDefault(place.apply(dir), 0L)
+                        - spaceOf.apply(dir).free()))
+                .map(dir -> new Copy(place.apply(dir), copy.size(), 0))
+                .filter(placed -> shortage(placed).isEmpty())
+                .reduce((best, next) -> next.place().logDir().equals(preferred) ? next : best);
     }
 
     public void add(Copy copy) {

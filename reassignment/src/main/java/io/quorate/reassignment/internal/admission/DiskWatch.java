@@ -13,6 +13,8 @@ import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.moves.Route;
+import io.quorate.reassignment.plan.LogDirMove;
+import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +25,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -49,6 +53,13 @@ public final class DiskWatch {
 
     private final Map<Replica, Long> shortSince = new HashMap<>();
     private final Map<Replica, Integer> cancellations = new HashMap<>();
+
+    /** The log dirs that the run, and not its plan, has chosen. */
+    private final Map<Replica, String> named = new HashMap<>();
+
+    /** How many requests for such log dirs have failed in a row, by broker. */
+    private final Map<Integer, Integer> namingFailures = new HashMap<>();
+
     private final List<String> uncancelled = new ArrayList<>();
     private Map<Integer, List<LogDir>> dirs = Map.of();
     private long now;
@@ -86,7 +97,8 @@ public final class DiskWatch {
                     .orElse(Partition.NO_LEADER);
             found.adding()
                     .forEach(broker -> copies.put(
-                            new Replica(found.partition(), broker), copy(empty, found.partition(), leader, broker)));
+                            new Replica(found.partition(), broker),
+                            requested(empty, found.partition(), leader, broker)));
         }
         return overflows(inFlight, move -> mayBeCancelled(move, view));
     }
@@ -171,7 +183,8 @@ public final class DiskWatch {
         for (Candidate step : steps) {
             TopicPartition name = table.partition(step.move());
             step.adding()
-                    .forEach(broker -> copies.put(new Replica(name, broker), copy(empty, name, step.leader(), broker)));
+                    .forEach(broker ->
+                            copies.put(new Replica(name, broker), requested(empty, name, step.leader(), broker)));
         }
     }
 
@@ -190,14 +203,61 @@ public final class DiskWatch {
         return ledger;
     }
 
-    /** Goes by the present size of the leader, so that lowering the retention lets a copy fit. */
+    /** Returns a copy that is yet to start. It gets a log dir if its broker might choose one without room. */
     Copy copy(DiskLedger ledger, TopicPartition name, int leader, int broker) {
+        Copy copy = ledger.copy(name, broker, plannedDir(name, broker), size(name, leader));
+        // A broker remembers an earlier request until it creates the replica.
+        Optional<String> earlier = Optional.ofNullable(named.get(new Replica(name, broker)));
+        return mayName(name, broker)
+                        && (earlier.isPresent() || ledger.shortage(copy).isPresent())
+                ? ledger.inLogDirWithRoom(copy, earlier).orElse(copy)
+                : copy;
+    }
+
+    private boolean mayName(TopicPartition name, int broker) {
+        return plannedDir(name, broker).isEmpty()
+                && ProgressMeter.size(dirs, broker, name) < 0
+                && namingFailures.getOrDefault(broker, 0) < MAX_ATTEMPTS;
+    }
+
+    /** Adds an admitted {@link #copy} to the ledger, and keeps its log dir if the run chose it. */
+    void reserve(DiskLedger ledger, TopicPartition name, Copy copy) {
+        ledger.add(copy);
+        Replica replica = new Replica(name, copy.place().broker());
+        named.remove(replica);
+        copy.place().logDir().filter(dir -> mayName(name, replica.broker())).ifPresent(dir -> named.put(replica, dir));
+    }
+
+    /** Returns the log dirs that brokers must accept before an admitted step may start. */
+    public List<LogDirMove> namedFor(PartitionMove step) {
+        TopicPartition name = step.partition();
+        return step.adding().stream()
+                .flatMap(broker -> Stream.ofNullable(named.get(new Replica(name, broker)))
+                        .map(dir -> new LogDirMove(name.topic(), name.partition(), broker, dir)))
+                .toList();
+    }
+
+    /** Notes how a request for log dirs ended. A broker that keeps failing it chooses by itself again. */
+    public void answered(Set<Integer> asked, Set<Integer> failed) {
+        asked.forEach(broker ->
+                namingFailures.put(broker, failed.contains(broker) ? namingFailures.getOrDefault(broker, 0) + 1 : 0));
+    }
+
+    private Copy requested(DiskLedger ledger, TopicPartition name, int leader, int broker) {
+        var dir = plannedDir(name, broker).or(() -> Optional.ofNullable(named.get(new Replica(name, broker))));
+        return ledger.copy(name, broker, dir, size(name, leader));
+    }
+
+    private Optional<String> plannedDir(TopicPartition name, int broker) {
+        int move = table.find(name);
+        return move < 0 ? Optional.empty() : table.logDir(move, broker);
+    }
+
+    /** Goes by the present size of the leader, so that lowering the retention lets a copy fit. */
+    private long size(TopicPartition name, int leader) {
         int move = table.find(name);
         long size = ProgressMeter.size(dirs, leader, name);
-        if (size < 0) {
-            size = move < 0 ? 0 : Math.max(0, table.bytes(move));
-        }
-        return ledger.copy(name, broker, move < 0 ? Optional.empty() : table.logDir(move, broker), size);
+        return Math.max(0, size < 0 && move >= 0 ? table.bytes(move) : size);
     }
 
     /** Whether a copy should go to another broker: it does not fit, and was cancelled for that or has waited long enough. */

@@ -159,7 +159,7 @@ public record StartDecision(
         Optional<String> refusal =
                 copies.stream().flatMap(copy -> ledger.refusal(copy).stream()).findFirst();
         if (refusal.isEmpty()) {
-            copies.forEach(ledger::add);
+            copies.forEach(copy -> disks.reserve(ledger, name, copy));
         } else if (found.reasons().size() < MOST_REASONS) {
             found.reasons().add(name + " is waiting: " + refusal.get());
         }

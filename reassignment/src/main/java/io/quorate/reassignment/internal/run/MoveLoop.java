@@ -75,8 +75,16 @@ public final class MoveLoop {
 
     private HealthGate gate = HealthGate.open();
     private boolean first = true;
-    /** Whether the last poll left nothing to start until a reassignment ends. */
+    /** Whether the last poll had nothing to start, and only waited for its copies. */
     private boolean onlyWaits;
+
+    private long waitingSince;
+
+    /** When pending moves are considered again, unless a reassignment, a broker or one of the {@link #controls} changes first. */
+    private long reconsiderAt;
+
+    private List<Object> lastControls = List.of();
+    private Set<String> pendingReasons = Set.of();
 
     /** What the loops of one run know about its brokers. */
     public record Brokers(BrokerWatch watch, Cordons cordons, ReplacementBrokers replacements) {}
@@ -109,7 +117,7 @@ public final class MoveLoop {
                 shared.replacements(),
                 isGoingBack() ? Optional.of(context.control().stallTimeout()) : Optional.empty(),
                 context.limits().pace());
-        this.requests = new ReassignmentRequests(context, table, tracker);
+        this.requests = new ReassignmentRequests(context, table, tracker, disks);
         this.rate = new StartRate(context.limits().startsPerSecond(), context.nanos());
     }
 
@@ -137,11 +145,22 @@ public final class MoveLoop {
     private Look look() {
         Set<String> topics = topics();
         long now = context.nanos();
+        List<Object> controls = controls();
+        boolean mayStart =
+                table.count(MoveState.PENDING) > 0 && (now - reconsiderAt >= 0 || !controls.equals(lastControls));
         Optional<View> copies = stalls.maxSizeAge(now)
-                .filter(age -> onlyWaits)
+                .filter(age -> onlyWaits && !mayStart)
                 .flatMap(age -> view.pollCopies(Collections.min(List.of(age, disks.safeFor())), now));
+        waitingSince = onlyWaits ? waitingSince : now;
         onlyWaits = false;
         View cluster = copies.orElseGet(() -> view.look(topics::contains, now));
+        if (copies.isEmpty()) {
+            lastControls = controls;
+            reconsiderAt = now + Math.min(now - waitingSince, RunControl.THROTTLE_PAUSE.toNanos());
+        } else {
+            // A topic that was not asked for must not look deleted.
+            topics.removeIf(name -> cluster.state().topic(name).isEmpty());
+        }
         long lookNanos = context.nanos() - now;
         ClusterState state = cluster.state();
         if (!claim.brokers().isEmpty()) {
@@ -184,7 +203,9 @@ public final class MoveLoop {
                 .limit(3)
                 .forEach(holding::add);
         uncancelled.stream().limit(3).forEach(holding::add);
-        List<Candidate> chosen = claimed(admit(seen.standing(), inFlight, cluster, holding), inFlight);
+        List<Candidate> admitted =
+                admit(seen.standing(), inFlight, copies.isEmpty() ? Optional.of(cluster) : Optional.empty(), holding);
+        List<Candidate> chosen = claimed(admitted, inFlight);
         checkReceivers(state, chosen, inFlight);
         holding.addAll(context.claims().reasons());
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
@@ -196,7 +217,9 @@ public final class MoveLoop {
         holding.addAll(started.reasons());
         onlyWaits = gate.opening() == HealthGate.Opening.OPEN
                 && table.count(MoveState.IN_FLIGHT) == inFlight.size()
-                && table.count(MoveState.PENDING) + table.count(MoveState.WAITING_FOR_OTHERS) == 0;
+                && table.count(MoveState.WAITING_FOR_OTHERS) == 0
+                && admitted.isEmpty()
+                && !inFlight.isEmpty();
         int flying = inFlight.size() + started.count();
         if (flying == 0) {
             order.turnOver();
@@ -224,6 +247,16 @@ public final class MoveLoop {
                         undescribed
                                 ? Optional.of("the topics of some copies cannot be described")
                                 : view.unmeasured(inFlight, brokers.online()));
+    }
+
+    /** What can let a move start although the cluster has not changed. */
+    private List<Object> controls() {
+        RunControl control = context.control();
+        return List.of(
+                control.isPaused(),
+                control.closedWindow(),
+                context.throttle().rate(),
+                rate.allowed(context.nanos()) > 0);
     }
 
     /** A rollback returns to the original brokers, whatever they keep. */
@@ -360,15 +393,17 @@ public final class MoveLoop {
         return Ongoing.mayBeCancelled(move.partition(), move.reassignment(), least);
     }
 
-    /** Returns what may start now, and adds to {@code holding} why the rest may not. */
+    /** Returns what may start now, and adds to {@code holding} why the rest may not. Only a full poll starts moves. */
     private List<Candidate> admit(
-            List<ObservedMove> standing, List<ObservedMove> inFlight, View seen, List<String> holding) {
+            List<ObservedMove> standing, List<ObservedMove> inFlight, Optional<View> full, List<String> holding) {
         List<String> closed = context.control().windowReasons();
         holding.addAll(closed);
         if (context.control().requested() == Stop.DRAIN && !isGoingBack()) {
             holding.add("the run is draining");
         } else if (context.control().isPaused() && !isGoingBack()) {
             holding.add("the run is paused");
+        } else if (full.isEmpty()) {
+            holding.addAll(pendingReasons);
         } else if (gate.opening() != HealthGate.Opening.CLOSED) {
             // A rollback that only restores the order of replicas must not keep a cancelled run alive until the window
             // opens.
@@ -384,13 +419,14 @@ public final class MoveLoop {
             inFlight.forEach(move -> large.addRunning(
                     move, table.bytes(move.number()), meter.writeRate(move.number()), brokers.online()));
             Decision decided = decision.decide(
-                    allowed, seen, gate.slots(context.limits().slots()), large, rate.allowed(context.nanos()));
+                    allowed, full.get(), gate.slots(context.limits().slots()), large, rate.allowed(context.nanos()));
             RunHistory.amend(
                     context.journal(),
                     table,
                     decided.redirected().keySet().stream().mapToInt(move -> move));
             tell(decided);
-            holding.addAll(decided.reasons());
+            pendingReasons = decided.reasons();
+            holding.addAll(pendingReasons);
             return decided.start();
         }
         return List.of();

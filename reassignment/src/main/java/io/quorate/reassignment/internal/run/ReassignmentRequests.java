@@ -4,12 +4,14 @@ package io.quorate.reassignment.internal.run;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.admission.DiskWatch;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.MoveTracker;
 import io.quorate.reassignment.internal.moves.MoveTracker.Settled;
 import io.quorate.reassignment.internal.moves.ObservedMove;
+import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ClusterGateway.FactorChange;
 import io.quorate.reassignment.journal.JournalRecord;
@@ -22,6 +24,7 @@ import io.quorate.reassignment.throttle.InFlightMove;
 import io.quorate.reassignment.throttle.ThrottleStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +34,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 
 /**
  * Asks the controller, in this order: the journal first, then the throttle, then the reassignment. What is not throttled is
@@ -46,6 +50,7 @@ public final class ReassignmentRequests {
     private final RunContext context;
     private final MoveTable table;
     private final MoveTracker tracker;
+    private final DiskWatch disks;
     private final Map<TopicPartition, List<LogDirMove>> logDirs;
 
     /**
@@ -57,10 +62,11 @@ public final class ReassignmentRequests {
      */
     record Started(int count, List<Settled> refused, List<String> reasons) {}
 
-    ReassignmentRequests(RunContext context, MoveTable table, MoveTracker tracker) {
+    ReassignmentRequests(RunContext context, MoveTable table, MoveTracker tracker, DiskWatch disks) {
         this.context = context;
         this.table = table;
         this.tracker = tracker;
+        this.disks = disks;
         this.logDirs = context.plan().logDirMoves().stream()
                 .collect(Collectors.groupingBy(move -> new TopicPartition(move.topic(), move.partition())));
     }
@@ -128,16 +134,18 @@ public final class ReassignmentRequests {
         List<PartitionMove> covered = steps.stream()
                 .filter(step -> throttle.isComplete() || throttle.covers(InFlightMove.of(step), online))
                 .toList();
-        Started started = new Started(covered.size(), new ArrayList<>(), new ArrayList<>());
+        List<String> reasons = new ArrayList<>();
+        List<PartitionMove> ready = nameLogDirs(covered, reasons);
+        Started started = new Started(ready.size(), new ArrayList<>(), reasons);
         if (covered.size() < steps.size()) {
             started.reasons()
                     .add(Text.count(steps.size() - covered.size(), "move is", "moves are")
                             + " waiting for the throttle: " + throttle.missing());
         }
-        if (!covered.isEmpty()) {
-            chooseLogDirs(covered);
-            context.reporter().tell(new ReassignmentEvent.MovesStarted(covered));
-            request(covered).forEach((partition, error) -> refused(table.find(partition), error, started));
+        if (!ready.isEmpty()) {
+            chooseLogDirs(ready);
+            context.reporter().tell(new ReassignmentEvent.MovesStarted(ready));
+            request(ready).forEach((partition, error) -> refused(table.find(partition), error, started));
         }
         return started;
     }
@@ -171,6 +179,42 @@ public final class ReassignmentRequests {
         if (!chosen.isEmpty()) {
             context.gateway().moveLogDirs(chosen).values().forEach(CallErrors::throwIfFatal);
         }
+    }
+
+    /**
+     * Requests the log dirs that the run has chosen, and returns the steps that may start. This comes just before the reassignment, because
+     * a broker cannot be told to forget a log dir. Both need ALTER on the cluster.
+     */
+    private List<PartitionMove> nameLogDirs(List<PartitionMove> steps, List<String> reasons) {
+        var named =
+                steps.stream().flatMap(step -> disks.namedFor(step).stream()).toList();
+        if (named.isEmpty()) {
+            return steps;
+        }
+        // For a replica that has appeared since the last reading, the request would start a copy between disks.
+        var dirs = context.gateway()
+                .observeOnly(Set.of(Section.LOG_DIRS), Set.of(), brokers(named))
+                .logDirs()
+                .orElse(Map.of());
+        var absent = named.stream()
+                .filter(move -> dirs.containsKey(move.broker())
+                        && ProgressMeter.size(dirs, move.broker(), new TopicPartition(move.topic(), move.partition()))
+                                < 0)
+                .collect(Collectors.toSet());
+        var errors = new HashMap<>(context.gateway().moveLogDirs(absent));
+        errors.values().removeIf(ReplicaNotAvailableException.class::isInstance);
+        disks.answered(brokers(absent), brokers(errors.keySet()));
+        errors.values().stream()
+                .limit(1)
+                .forEach(error -> reasons.add("could not choose the log dir of a new replica: " + error));
+        return steps.stream()
+                .filter(step -> disks.namedFor(step).stream()
+                        .allMatch(move -> absent.contains(move) && !errors.containsKey(move)))
+                .toList();
+    }
+
+    private static Set<Integer> brokers(Collection<LogDirMove> moves) {
+        return moves.stream().map(LogDirMove::broker).collect(Collectors.toSet());
     }
 
     private void refused(int move, KafkaException error, Started started) {
