@@ -196,7 +196,12 @@ final class CommonRules {
                         key,
                         "it is not a known " + role.lowerCase()
                                 + " setting in this version of kafka-clients, so it has no effect",
-                        "Did you mean " + KeySuggestion.of(key, near.get()) + "?");
+                        "Did you mean " + KeySuggestion.of(key, near.get()) + "?"
+                                + (near.get()
+                                                .matches(
+                                                        "acks|(security|sasl|ssl|transactional|group|isolation|auto\\.offset)\\..*")
+                                        ? " Check the value first: a running application has worked without it, and may fail or lose records with it"
+                                        : ""));
             } else {
                 context.key(
                         "C04",

@@ -113,8 +113,7 @@ final class InternalTopicRules implements Rules {
     /** How many brokers a node's own settings suggest: by the replicas that it asks for, or by the peers of a combined node. */
     private static int impliedBrokers(KafkaNode node) {
         return Stream.concat(
-                        Stream.of("default.replication.factor", "min.insync.replicas"),
-                        TOPICS.stream().map(InternalTopic::replicas))
+                        Stream.of("default.replication.factor"), TOPICS.stream().map(InternalTopic::replicas))
                 .mapToInt(key -> node.number(key).orElse(1))
                 .reduce(node.isController() ? Voter.hosts(node).size() : 1, Math::max);
     }

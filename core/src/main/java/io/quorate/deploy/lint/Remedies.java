@@ -28,14 +28,14 @@ final class Remedies {
     static String afterMove(String fix) {
         return "For a new node, " + fix
                 + "; an existing node would start empty, so first stop it and move all its files"
-                + " to the new place (docs/manifest-lint.md#moving-data)";
+                + " to the new place, before any change or command removes its container (docs/manifest-lint.md#moving-data)";
     }
 
     /** For data that may be deleted when the node stops. */
     static String afterDrain(String fix) {
         return "For a new node, " + fix
                 + "; an existing node would start empty, so copy its data to other nodes while it"
-                + " still runs (docs/manifest-lint.md#moving-data)";
+                + " still runs, before any other change (docs/manifest-lint.md#moving-data)";
     }
 
     /** For properties or variables that take effect once they are renamed. */
@@ -43,6 +43,9 @@ final class Remedies {
         return "Check each value first, because it has had no effect so far"
                 + (names.matches("(?is).*(retention|cleanup|log.dir).*")
                         ? ": a new retention or cleanup policy can delete existing records, and a new log dir starts empty"
+                        : "")
+                + (names.matches("(?is).*(insync|min.isr).*")
+                        ? "; a higher min ISR can stop writes to topics with few replicas"
                         : "");
     }
 }
