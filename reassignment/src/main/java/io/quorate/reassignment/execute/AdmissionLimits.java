@@ -23,13 +23,14 @@ import java.util.Optional;
  * <ul>
  *   <li>At most three are copied to or from a broker at a time. With a throttle above 150 MB/s, the limit is one for each 50 MB/s.
  *   <li>A copy in progress also fetches the records that producers are still writing. As long as those records use an eighth or more of a
- *       broker's throttle, the run starts no further large copy on that broker.
+ *       broker's throttle, the run starts no further large copy on that broker. A copy that cannot catch up under the throttle is exempt
+ *       from this rule, because waiting for it would not help. It still counts as one of the three.
  *   <li>After starting a copy that needs a minute or more, the run measures the partition's write rate for 15 s before it adds another
  *       large copy on the same brokers.
  * </ul>
  *
- * <p>Setting {@code replicasIntoBroker}, {@code replicasOutOfBroker}, {@code partitionsInFlight} or {@code bytesIntoBroker} turns these
- * extra limits off.
+ * <p>Setting {@code replicasIntoBroker} or {@code replicasOutOfBroker} turns these extra limits off. All other limits apply in addition
+ * to them.
  */
 public final class AdmissionLimits {
     private final Slots slots;
@@ -60,7 +61,7 @@ public final class AdmissionLimits {
                 builder.withSmallInFlight,
                 builder.bytesIntoBroker,
                 builder.countsSmall ? -1 : Slots.ONE_FETCH);
-        this.limitsLargeCopies = !builder.countsSmall && !builder.hasTotalLimit;
+        this.limitsLargeCopies = !builder.countsSmall;
         this.startsPerSecond = builder.startsPerSecond;
         this.pace = builder.pace;
         this.order = builder.order;
@@ -100,7 +101,6 @@ public final class AdmissionLimits {
         private long bytesIntoBroker = Long.MAX_VALUE;
         private int startsPerSecond = 1_000;
         private boolean countsSmall;
-        private boolean hasTotalLimit;
         private boolean oneTopicAtATime;
         private Pace pace = Pace.ONE_REPLICA_AT_A_TIME;
         private Order order = Order.SMALL_FIRST;
@@ -150,7 +150,6 @@ public final class AdmissionLimits {
         public Builder partitionsInFlight(int partitions) {
             this.partitionsInFlight = positive("partitionsInFlight", partitions);
             this.withSmallInFlight = partitions;
-            this.hasTotalLimit = true;
             return this;
         }
 
@@ -167,7 +166,6 @@ public final class AdmissionLimits {
                 throw new IllegalArgumentException("bytesIntoBroker must be at least 1, not " + bytes);
             }
             this.bytesIntoBroker = bytes;
-            this.hasTotalLimit = true;
             return this;
         }
 

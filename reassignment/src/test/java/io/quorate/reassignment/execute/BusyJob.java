@@ -4,7 +4,7 @@ package io.quorate.reassignment.execute;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
-import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.reassignment.throttle.DataRate;
@@ -38,13 +38,25 @@ final class BusyJob {
 
     final Rig rig = new Rig();
     final ControllerModel cluster;
-    final ReassignmentPlan plan;
+    private final ReassignmentGoal goal;
+
+    /** The bytes per second of partitions in a write peak, which retention has not reached yet. */
+    final Map<PartitionModel, Double> peaks = new HashMap<>();
+
+    Duration peakLasts = LIMIT;
+
+    /** The bytes per second that round trips allow one copy. */
+    private double perCopy = Double.POSITIVE_INFINITY;
+
+    /** The bytes per second that a broker can send, and receive. */
+    private double network = 1e9;
 
     /** The bytes that retention keeps of each partition. */
     private final Map<PartitionModel, Long> retained = new LinkedHashMap<>();
 
     private final Duration retention;
-    private long simulated = rig.time.nanos();
+    private final long began = rig.time.nanos();
+    private long simulated = began;
 
     private record Copy(PartitionModel partition, int receiver) {
         List<Quota> quotas() {
@@ -66,7 +78,7 @@ final class BusyJob {
         cluster.logDirs.total = 12_000_000 * ControllerModel.MB;
         for (int size : sizes) {
             String topic = "topic-" + size;
-            List<List<Integer>> replicas = IntStream.range(retained.size(), retained.size() + 24)
+            List<List<Integer>> replicas = IntStream.range(retained.size(), retained.size() + Math.max(24, 2 * used))
                     .mapToObj(i -> List.of(1 + i % used, 1 + (i + 1) % used, 1 + (i + 2) % used))
                     .toList();
             cluster.topic(topic, 2, replicas);
@@ -76,7 +88,7 @@ final class BusyJob {
                 retained.put(partition, partition.size);
             }
         }
-        plan = Plans.observed(cluster, goal);
+        this.goal = goal;
         rig.throttle = Optional.of(THROTTLE);
         cluster.copying(0);
         cluster.under(this::advance);
@@ -92,6 +104,31 @@ final class BusyJob {
 
     static BusyJob threeToSix(int retentionHours, int... sizes) {
         return new BusyJob(6, 3, ReassignmentGoal.addBrokers(4, 5, 6), retentionHours, sizes);
+    }
+
+    static BusyJob growToThirty(int retentionHours, int... sizes) {
+        return new BusyJob(30, 24, ReassignmentGoal.addBrokers(25, 26, 27, 28, 29, 30), retentionHours, sizes);
+    }
+
+    static BusyJob shrinkFromThirty(int retentionHours, int... sizes) {
+        return new BusyJob(30, 30, ReassignmentGoal.decommission(10, 20, 30), retentionHours, sizes);
+    }
+
+    /** Replaces a dead broker, while the given partitions of the last topic are written at this rate. */
+    static BusyJob repair(double megabytesPerSecond, List<Integer> hot, int... sizes) {
+        BusyJob job = replaceBroker(168, sizes);
+        job.cluster.kill(3);
+        hot.forEach(index -> job.peaks.put(
+                job.cluster.partition("topic-" + sizes[sizes.length - 1], index), megabytesPerSecond * 1e6));
+        return job;
+    }
+
+    /** Sets a throttle that is never reached, because each copy or each broker is limited to these MB/s. */
+    BusyJob limitedTo(int copy, int broker) {
+        rig.throttle = Optional.of(DataRate.ofMegabytesPerSecond(500));
+        perCopy = copy * 1e6;
+        network = broker * 1e6;
+        return this;
     }
 
     static AdmissionLimits atATime(int copies) {
@@ -112,28 +149,31 @@ final class BusyJob {
                         rig.detach();
                     }
                 })
-                .run(cluster, plan);
+                .run(cluster, Plans.observed(cluster, goal));
     }
 
     private CallFault advance() {
         double seconds = (rig.time.nanos() - simulated) / 1e9;
         simulated = rig.time.nanos();
+        if (simulated - began > peakLasts.toNanos()) {
+            peaks.replaceAll((partition, rate) -> 0.0);
+        }
         if (seconds > 0) {
             retained.forEach((partition, bytes) -> {
                 partition.size += (long) (writeRate(partition) * seconds);
-                long expired = (partition.size - bytes) / SEGMENT * SEGMENT;
+                long expired = peaks.containsKey(partition) ? 0 : (partition.size - bytes) / SEGMENT * SEGMENT;
                 partition.size -= expired;
                 partition.copied.replaceAll(
                         (node, size) -> partition.isr.contains(node) ? partition.size : Math.max(0, size - expired));
             });
-            rates().forEach((copy, rate) ->
-                    copy.partition.copy(copy.receiver, (long) (rate * seconds), Rules.FROM_4_3, cluster.online));
+            rates().forEach((copy, rate) -> copy.partition.copy(
+                    copy.receiver, (long) (Math.min(rate, perCopy) * seconds), Rules.FROM_4_3, cluster.online));
         }
         return CallFault.none();
     }
 
     private double writeRate(PartitionModel partition) {
-        return (double) retained.getOrDefault(partition, 0L) / retention.toSeconds();
+        return peaks.getOrDefault(partition, (double) retained.getOrDefault(partition, 0L) / retention.toSeconds());
     }
 
     private Map<Copy, Double> rates() {
@@ -158,7 +198,8 @@ final class BusyJob {
                 String rate = configs.getOrDefault(
                                 new ConfigResource(ConfigResource.Type.BROKER, "" + quota.broker), Map.of())
                         .getOrDefault(quota.key, "1e9");
-                return Math.max(0, Double.parseDouble(rate) - used.getOrDefault(quota, 0.0)) / copies;
+                return Math.max(0, Math.min(network, Double.parseDouble(rate)) - used.getOrDefault(quota, 0.0))
+                        / copies;
             });
             var tightest = Collections.min(shares.entrySet(), Map.Entry.comparingByValue());
             left.stream()
@@ -175,23 +216,38 @@ final class BusyJob {
     /** The time that the busiest broker needs for its planned bytes, without writes. */
     Duration bound() {
         Map<Quota, Long> bytes = new HashMap<>();
-        for (PartitionMove move : plan.moves()) {
+        for (PartitionMove move : Plans.observed(cluster, goal).moves()) {
             PartitionModel partition =
                     cluster.partition(move.partition().topic(), move.partition().partition());
             move.adding().forEach(node -> new Copy(partition, node)
                     .quotas()
                     .forEach(quota -> bytes.merge(quota, partition.size, Long::sum)));
         }
-        return Duration.ofSeconds(Collections.max(bytes.values()) / THROTTLE.bytesPerSecond());
+        return Duration.ofSeconds(
+                Collections.max(bytes.values()) / rig.throttle.orElseThrow().bytesPerSecond());
     }
 
-    /** The ETA at each poll, as a multiple of the true remaining time, by the fraction of the run that had passed; NaN where there was none. */
-    NavigableMap<Double, Double> estimates() {
-        List<ReassignmentProgress> all = rig.events.stream()
+    /** The time until this fraction of the moves was done. */
+    Duration timeUntil(double fraction) {
+        List<ReassignmentProgress> all = progress();
+        return all.stream()
+                .filter(seen -> seen.count(MoveState.DONE) >= fraction * seen.total())
+                .map(seen -> Duration.between(all.get(0).at(), seen.at()))
+                .findFirst()
+                .orElse(LIMIT);
+    }
+
+    private List<ReassignmentProgress> progress() {
+        return rig.events.stream()
                 .flatMap(event -> event instanceof ReassignmentEvent.Advanced advanced
                         ? Stream.of(advanced.progress())
                         : Stream.empty())
                 .toList();
+    }
+
+    /** The ETA at each poll, as a multiple of the true remaining time, by the fraction of the run that had passed; NaN where there was none. */
+    NavigableMap<Double, Double> estimates() {
+        List<ReassignmentProgress> all = progress();
         Instant end = all.get(all.size() - 1).at();
         long whole = Duration.between(all.get(0).at(), end).toSeconds();
         NavigableMap<Double, Double> ratios = new TreeMap<>();

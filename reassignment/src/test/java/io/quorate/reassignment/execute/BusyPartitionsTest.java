@@ -27,16 +27,79 @@ class BusyPartitionsTest {
     }
 
     @Test
-    void aLimitOfTheUserReplacesTheDefault() {
+    void aLimitOnReplicasPerBrokerReplacesTheDefault() {
         assertThat(Stream.of(
                         AdmissionLimits.builder().replicasIntoBroker(8),
-                        AdmissionLimits.builder().replicasOutOfBroker(8),
-                        AdmissionLimits.builder().partitionsInFlight(8),
-                        AdmissionLimits.builder().bytesIntoBroker(8_000 * ControllerModel.MB)))
+                        AdmissionLimits.builder().replicasOutOfBroker(8)))
                 .map(limits -> firstCopies(10, 1000, limits))
                 .containsOnly(8);
         assertThat(firstCopies(10, 100, AdmissionLimits.builder().oneTopicAtATime()))
                 .isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, 3", "2, 2"})
+    void otherLimitsNeverAddCopies(int limit, int atOnce) {
+        assertThat(Stream.of(
+                        AdmissionLimits.builder().partitionsInFlight(limit),
+                        AdmissionLimits.builder().bytesIntoBroker(limit * 100 * ControllerModel.MB)))
+                .map(limits -> firstCopies(10, 100, limits))
+                .containsOnly(atOnce);
+    }
+
+    /** Broker 1 leads the hot partitions and 16 of the 24. Two at 15 MB/s are endless only together; at 60 MB/s, it can send nothing else. */
+    @ParameterizedTest
+    @Tag("sweep")
+    @CsvSource({"30, 1, 23", "15, 2, 22", "60, 1, 8"})
+    void hotPartitionsDoNotKeepTheOthersUnderReplicated(int megabytes, int hot, int repaired) {
+        BusyJob job = BusyJob.repair(megabytes, List.of(0, 2).subList(0, hot), 1);
+
+        var result = job.run(AdmissionLimits.defaults(), Duration.ofMinutes(60));
+
+        assertThat(job.cluster.partitions.values())
+                .as(result.describe())
+                .filteredOn(partition -> partition.isr.contains(4))
+                .hasSize(repaired);
+        assertThat(job.rig.events.stream().anyMatch(event -> event.describe().contains("cannot be repaired")))
+                .isEqualTo(repaired + hot < 24);
+    }
+
+    @ParameterizedTest
+    @Tag("sweep")
+    @CsvSource({"50, 3", "1, 1"})
+    void endlessCopiesKeepTheirSlotsAndTheRunSaysWhichRepairsWait(int limit, int slots) {
+        BusyJob job = BusyJob.repair(24, List.of(0, 1, 2), 1);
+        job.peaks.put(job.cluster.partition("topic-1", 0), 25.5e6);
+        job.peaks.put(job.cluster.partition("topic-1", 1), 30e6);
+        AdmissionLimits limits =
+                AdmissionLimits.builder().partitionsInFlight(limit).build();
+
+        assertThat(job.run(limits, Duration.ofMinutes(3)).isSuccess()).isFalse();
+
+        assertThat(job.cluster.submitted()).isEqualTo(slots);
+        assertThat(job.rig.events).anySatisfy(event -> assertThat(event.describe())
+                .contains(
+                        "topic-1-3, ",
+                        (19 - slots) + " more cannot be repaired while topic-1-0",
+                        "raise the throttle"));
+
+        job.rig.throttle = Optional.of(DataRate.ofMegabytesPerSecond(300));
+        assertThat(job.run(limits, Duration.ofHours(1)).isSuccess()).isTrue();
+    }
+
+    @Test
+    @Tag("sweep")
+    void theEtaHoldsOnThirtyBrokersAndUnderAThrottleThatIsNeverReached() {
+        for (BusyJob job : List.of(
+                BusyJob.shrinkFromThirty(24, 60, 9, 1),
+                BusyJob.replaceBroker(168, 9).limitedTo(10, 1000))) {
+            assertThat(job.run(AdmissionLimits.defaults(), BusyJob.LIMIT).isSuccess())
+                    .isTrue();
+            assertThat(job.estimates().subMap(0.25, 0.75).values())
+                    .filteredOn(ratio -> !ratio.isNaN())
+                    .isNotEmpty()
+                    .allMatch(ratio -> ratio > 0.75 && ratio < 1.3);
+        }
     }
 
     @Test

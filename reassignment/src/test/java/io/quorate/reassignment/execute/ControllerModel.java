@@ -454,6 +454,10 @@ final class ControllerModel implements ModelGateway {
     private void checkWhatMustAlwaysHold() {
         Map<Integer, Integer> into = new HashMap<>();
         partitions.forEach((name, partition) -> {
+            if (partition.adding.isEmpty() && !partition.isr.isEmpty()) {
+                // Nothing below can fail, and assertions would take most of a long simulation's time.
+                return;
+            }
             assertThat(partition.isr)
                     .as("ISR of %s, which has lost its data", name)
                     .isNotEmpty();

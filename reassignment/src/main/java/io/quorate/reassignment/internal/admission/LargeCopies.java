@@ -2,11 +2,15 @@
 package io.quorate.reassignment.internal.admission;
 
 import io.quorate.cluster.Partition;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
+import io.quorate.reassignment.internal.admission.Admission.Urgency;
+import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.throttle.DataRate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Lets few large copies share a broker's throttle. Each copy must also fetch what producers write meanwhile, so many at once waste the
@@ -36,38 +41,133 @@ public final class LargeCopies {
 
     private final double rate;
     private final double minBytes;
+    private final boolean enforced;
+    private final Slots slots;
     private final Traffic traffic;
+    private final List<Copy> running = new ArrayList<>();
+
+    /** The running copies that cannot catch up, even when all the others have ended. */
+    private final List<Copy> endless = new ArrayList<>();
 
     /** The bytes per second that new records take of each broker's follower and leader throttle. */
     private final Map<Integer, Double> writesIn = new HashMap<>();
 
     private final Map<Integer, Double> writesOut = new HashMap<>();
 
-    /** Without a throttle, no replica is large. */
-    public LargeCopies(Optional<DataRate> throttle, Duration pollInterval) {
+    private record Copy(
+            TopicPartition name,
+            int leader,
+            List<Integer> receivers,
+            int followers,
+            long bytes,
+            OptionalDouble writeRate) {}
+
+    /** Without a throttle, no replica is large. Unless it is {@code enforced}, it admits every step and only explains waits. */
+    public LargeCopies(Optional<DataRate> throttle, Duration pollInterval, boolean enforced) {
+        this.enforced = enforced;
         this.rate = throttle.map(limit -> (double) limit.bytesPerSecond()).orElse(Double.POSITIVE_INFINITY);
         this.minBytes = Math.max(Slots.ONE_FETCH + 1.0, rate * Math.max(LARGE.toSeconds(), pollInterval.toSeconds()));
-        int slots = Math.max(PER_BROKER, (int) (rate / RATE_PER_COPY));
-        this.traffic = new Traffic(new Slots(slots, slots, Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, -1));
+        int most = Math.max(PER_BROKER, (int) (rate / RATE_PER_COPY));
+        this.slots = new Slots(most, most, Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, -1);
+        this.traffic = new Traffic(slots);
     }
 
-    /** Counts a copy of the run if it can advance. One that waits for a broker takes nothing from the throttle. */
+    /** Notes a copy of the run if it can advance. One that waits for a broker takes nothing from the throttle. */
     public void addRunning(ObservedMove move, long bytes, OptionalDouble writeRate, Set<Integer> online) {
         Partition partition = move.partition();
         if (bytes >= minBytes && !partition.isOffline()) {
             List<Integer> receivers = Route.without(move.reassignment().adding(), partition.isr()).stream()
                     .filter(online::contains)
                     .toList();
-            add(partition.leader(), receivers, partition.isr().size() - 1, writeRate.orElse(assumedWriteRate(bytes)));
+            if (!receivers.isEmpty()) {
+                running.add(new Copy(
+                        move.name(),
+                        partition.leader(),
+                        receivers,
+                        partition.isr().size() - 1,
+                        bytes,
+                        writeRate));
+            }
         }
+    }
+
+    /**
+     * To be called once, before the first step. Nothing waits for the writes of an endless copy. It keeps its slot, or a write peak would
+     * start more copies than can catch up afterwards.
+     */
+    void countRunning() {
+        running.stream().filter(copy -> copy.writeRate.isPresent()).forEach(endless::add);
+        boolean shrunk = true;
+        while (shrunk) {
+            shrunk = endless.removeAll(endless.stream().filter(this::catchesUp).toList());
+        }
+        for (Copy copy : running) {
+            double writes = endless.contains(copy) ? 0 : copy.writeRate.orElse(assumedWriteRate(copy.bytes));
+            add(copy.leader, copy.receivers, copy.followers, writes);
+        }
+    }
+
+    /** Whether a copy outruns its producers if it shares each throttle evenly with the endless ones. */
+    private boolean catchesUp(Copy copy) {
+        double writes = copy.writeRate.orElse(0);
+        int sent = endless.stream()
+                .mapToInt(other -> other.leader == copy.leader ? other.receivers.size() : 0)
+                .sum();
+        return writes * sent < spareRate(copy.leader)
+                && copy.receivers.stream().allMatch(node -> writes * endlessInto(node) < rate);
+    }
+
+    private long endlessInto(int node) {
+        return endless.stream().filter(copy -> copy.receivers.contains(node)).count();
+    }
+
+    /** What the in-sync followers of endless copies leave of a leader's throttle. With none, a copy would only waste its receiver's slot. */
+    private double spareRate(int leader) {
+        return rate
+                - endless.stream()
+                        .mapToDouble(copy -> copy.leader == leader ? copy.followers * copy.writeRate.orElse(0) : 0)
+                        .sum();
+    }
+
+    /** Names the steps for which the endless copies alone leave no room, here or in the run's {@code limits}; only the repairs, if any. */
+    Optional<String> blocked(List<Candidate> steps, Slots limits, MoveTable table) {
+        Traffic large = new Traffic(slots);
+        Traffic all = new Traffic(limits);
+        for (Copy copy : endless) {
+            large.add(copy.leader, copy.receivers, 0);
+            all.add(copy.leader, copy.receivers, copy.bytes);
+        }
+        List<Candidate> waiting = steps.stream()
+                .filter(step -> !all.hasRoom(step.leader(), step.adding(), step.bytes())
+                        || (appliesTo(step) && !hasRoom(large, step)))
+                .toList();
+        if (waiting.isEmpty()) {
+            return Optional.empty();
+        }
+        var repairs = waiting.stream()
+                .filter(step -> step.urgency() == Urgency.REPAIR)
+                .toList();
+        var names = (repairs.isEmpty() ? waiting : repairs)
+                .stream().map(step -> table.partition(step.move())).toList();
+        return Optional.of(Text.list(names) + " cannot be " + (repairs.isEmpty() ? "moved" : "repaired") + " while "
+                + Text.list(endless.stream().map(Copy::name).toList())
+                + " cannot catch up: raise the throttle, or slow down the producers of the latter");
+    }
+
+    private boolean appliesTo(Candidate step) {
+        return enforced && step.bytes() >= minBytes && !step.adding().isEmpty();
+    }
+
+    private boolean hasRoom(Traffic copies, Candidate step) {
+        return copies.hasRoom(step.leader(), step.adding(), 0) && spareRate(step.leader()) > 0;
     }
 
     /** Counts a step if it has room here, and {@code next} accepts it too. */
     boolean admit(Candidate step, Predicate<Candidate> next) {
-        if (step.bytes() < minBytes || step.adding().isEmpty()) {
+        if (!appliesTo(step)) {
             return next.test(step);
         }
-        boolean admitted = traffic.hasRoom(step.leader(), step.adding(), 0)
+        boolean admitted = hasRoom(traffic, step)
                 && writesOut.getOrDefault(step.leader(), 0.0) < BUSY * rate
                 && step.adding().stream().allMatch(node -> writesIn.getOrDefault(node, 0.0) < BUSY * rate)
                 && next.test(step);
@@ -83,10 +183,8 @@ public final class LargeCopies {
 
     /** Kafka charges a leader's throttle for its in-sync {@code followers} too. */
     private void add(int leader, List<Integer> receivers, int followers, double writeRate) {
-        if (!receivers.isEmpty()) {
-            traffic.add(leader, receivers, 0);
-            writesOut.merge(leader, (followers + receivers.size()) * writeRate, Double::sum);
-            receivers.forEach(node -> writesIn.merge(node, writeRate, Double::sum));
-        }
+        traffic.add(leader, receivers, 0);
+        writesOut.merge(leader, (followers + receivers.size()) * writeRate, Double::sum);
+        receivers.forEach(node -> writesIn.merge(node, writeRate, Double::sum));
     }
 }

@@ -75,9 +75,11 @@ public record StartDecision(
             }
         }
         found.start().sort(Comparator.comparingInt(candidate -> order.rank(candidate.move())));
+        large.countRunning();
         Predicate<Candidate> fitsOnDisk = step -> reserveSpace(step, ledger, found);
         List<Candidate> chosen = order.choose(
                 found.start(), steps -> Admission.choose(steps, traffic, most, step -> large.admit(step, fitsOnDisk)));
+        large.blocked(found.start(), single ? slots.careful() : slots, table).ifPresent(found.reasons()::add);
         return new Decision(chosen, found.redirected(), found.impossible(), found.reasons(), single);
     }
 

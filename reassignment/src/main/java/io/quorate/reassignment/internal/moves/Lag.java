@@ -22,6 +22,7 @@ final class Lag {
     /** Relative to the start. */
     private long lag;
 
+    private long firstLag;
     private long lowest = Long.MAX_VALUE;
     private long gainedAt;
     private long periodStart;
@@ -41,6 +42,7 @@ final class Lag {
         written += byLeader;
         writes.read(written, nanos);
         lag += replicas * byLeader - byReplicas;
+        firstLag = nanos == began ? lag : firstLag;
         sum += lag;
         samples++;
         if (nanos - periodStart >= PERIOD.toNanos()) {
@@ -70,6 +72,11 @@ final class Lag {
 
     double writeRate() {
         return writes.bytesPerSecond();
+    }
+
+    /** The bytes per second by which the lag has shrunk since the first poll; 0 while that is not known. */
+    double meanGain() {
+        return isKnown(readAt) ? (firstLag - lag) * 1e9 / (readAt - began) : 0;
     }
 
     OptionalDouble meanWriteRate() {

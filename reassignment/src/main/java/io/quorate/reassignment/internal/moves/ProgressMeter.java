@@ -7,6 +7,7 @@ import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.PartitionProgress;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
+import io.quorate.reassignment.throttle.DataRate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -38,6 +40,11 @@ public final class ProgressMeter {
     private final Optional<Map<Integer, Set<Integer>>> lacking;
 
     private long growth;
+
+    /** The most bytes per second that one partition has gained on its leader. */
+    private double fastestCopy;
+
+    private double throttle = Double.POSITIVE_INFINITY;
 
     /** The bytes that go one way. */
     private static final class Flow {
@@ -173,6 +180,7 @@ public final class ProgressMeter {
         Lag lag = before != null && copying.equals(before.progress.adding()) ? before.lag : new Lag(nanos);
         lag.read(written, copying.size(), grown, nanos);
         growth += grown;
+        fastestCopy = Math.max(fastestCopy, lag.meanGain());
         long step = 0;
         long done = 0;
         for (int node : observed.reassignment().replicas()) {
@@ -213,6 +221,11 @@ public final class ProgressMeter {
     /** The copy is not going on any more. */
     public void ended(int move) {
         copies.remove(move);
+    }
+
+    /** Notes the throttle that applies now. */
+    public void throttle(DataRate rate) {
+        throttle = (double) rate.bytesPerSecond();
     }
 
     /** Reads the rates off, once for each look at log dirs. A broker that has nothing to do is not called slow. */
@@ -332,16 +345,45 @@ public final class ProgressMeter {
     }
 
     /**
-     * The slowest broker decides. One of which no rate is known yet is judged by the run as a whole, and while nothing is known
-     * of that, or a copy falls behind, nothing is said.
+     * A broker's share grows as others finish, so the one with the most bytes left is judged by the fastest broker's rate. The run as a
+     * whole is not expected to speed up. While its rate is unknown, or a copy falls behind, there is no estimate.
      */
     private Optional<Duration> eta() {
-        double seconds =
-                flows().mapToDouble(flow -> flow.secondsLeft().orElse(0)).reduce(0, Math::max);
+        List<Flow> each = flows().filter(flow -> flow != all).toList();
+        long most = each.stream().mapToLong(flow -> flow.total - flow.copied()).reduce(0, Math::max);
+        double seconds = Math.max(
+                all.secondsLeft().orElse(0),
+                each.stream()
+                        .flatMapToDouble(flow -> flow.net.seconds(most).stream())
+                        .min()
+                        .orElse(0));
+        if (fastestCopy >= 1 && each.stream().allMatch(flow -> flow.net.bytesPerSecond() < throttle * 2 / 3)) {
+            seconds = Math.max(seconds, bytesInSequence() / fastestCopy);
+        }
         boolean isKnown = all.secondsLeft().isPresent()
                 && seconds > 0
                 && copies.values().stream().noneMatch(Copy::fallsBehind);
         return isKnown ? Optional.of(Duration.ofMillis(Math.round(seconds * 1000))) : Optional.empty();
+    }
+
+    /**
+     * Far below the throttle, round trips may be what limits a copy, and then the last copies do not speed up when the others end. Returns
+     * the bytes of the largest move of each remaining round, or 0 if so many rounds remain that the last one does not matter.
+     */
+    private long bytesInSequence() {
+        long atOnce = Math.max(Math.max(1, copies.size()), Math.round(all.net.bytesPerSecond() / fastestCopy));
+        if (table.count(MoveState.PENDING) > 20 * atOnce) {
+            return 0;
+        }
+        long[] left = IntStream.range(0, table.size())
+                .filter(move -> !table.state(move).isSettled())
+                .mapToLong(move -> adding(move, table.route(move)).size() * whole(move) - copied[move])
+                .sorted()
+                .toArray();
+        return IntStream.range(0, left.length)
+                .filter(i -> (left.length - 1 - i) % atOnce == 0)
+                .mapToLong(i -> left[i])
+                .sum();
     }
 
     public static long size(Map<Integer, List<LogDir>> dirs, int node, TopicPartition partition) {

@@ -330,6 +330,7 @@ public final class MoveLoop {
 
     private void measure(List<ObservedMove> inFlight, Map<Integer, List<LogDir>> dirs, long now) {
         inFlight.forEach(move -> meter.measure(move, dirs, now));
+        context.throttle().rate().ifPresent(meter::throttle);
         meter.tick(now);
         stalls.poll(now);
     }

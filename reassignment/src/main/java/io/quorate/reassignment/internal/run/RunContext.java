@@ -56,6 +56,6 @@ public record RunContext(
 
     /** Returns a new count of large copies, for the throttle that applies now. */
     LargeCopies largeCopies() {
-        return new LargeCopies(throttle.rate().filter(rate -> limits.limitsLargeCopies()), control.pollInterval());
+        return new LargeCopies(throttle.rate(), control.pollInterval(), limits.limitsLargeCopies());
     }
 }
