@@ -42,7 +42,7 @@ class BusyPartitionsTest {
     void otherLimitsNeverAddCopies(int limit, int atOnce) {
         assertThat(Stream.of(
                         AdmissionLimits.builder().partitionsInFlight(limit),
-                        AdmissionLimits.builder().bytesIntoBroker(limit * 100 * ControllerModel.MB)))
+                        AdmissionLimits.builder().bytesIntoBroker(limit * 100L * ControllerModel.MB)))
                 .map(limits -> firstCopies(10, 100, limits))
                 .containsOnly(atOnce);
     }
