@@ -360,7 +360,9 @@ public final class ProgressMeter {
         if (fastestCopy >= 1 && each.stream().allMatch(flow -> flow.net.bytesPerSecond() < throttle * 2 / 3)) {
             seconds = Math.max(seconds, bytesInSequence() / fastestCopy);
         }
+        // Around a write peak the net rate passes through zero, where it predicts nothing.
         boolean isKnown = all.secondsLeft().isPresent()
+                && all.net.bytesPerSecond() >= all.rate.bytesPerSecond() / 10
                 && seconds > 0
                 && copies.values().stream().noneMatch(Copy::fallsBehind);
         return isKnown ? Optional.of(Duration.ofMillis(Math.round(seconds * 1000))) : Optional.empty();
