@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan.internal;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import java.util.Optional;
 import java.util.stream.Stream;
 
