@@ -46,6 +46,12 @@ final class TransferRate {
             weighted = weighted * kept + (bytes - lastBytes) / seconds * (1 - kept);
             weights = weights * kept + (1 - kept);
             readings++;
+            // A net rate is negative during a write peak, which says nothing about the time after it.
+            if (weighted < 0 && halfLife > HALF_LIFE_SECONDS) {
+                weighted = 0;
+                weights = 0;
+                readings = 0;
+            }
         }
         skip(bytes, nanos);
     }

@@ -4,6 +4,7 @@ package io.quorate.reassignment.internal.moves;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class TransferRateTest {
@@ -43,6 +44,20 @@ class TransferRateTest {
         rate.skip(10_000, 200 * SECOND);
         rate.read(11_000, 201 * SECOND);
         assertThat(rate.bytesPerSecond()).isCloseTo(1_000, within(1.0));
+    }
+
+    @Test
+    void forgetsAWritePeakWhenItIsOver() {
+        TransferRate net = new TransferRate(Duration.ofMinutes(10));
+        long gained = 0;
+        for (int second = 0; second < 10_060; second += 20) {
+            gained += 20L * (second < 1_000 || second >= 10_000 ? 50 : -10);
+            net.read(gained, second * SECOND);
+            if (second == 9_000) {
+                assertThat(net.seconds(5_000)).isEmpty();
+            }
+        }
+        assertThat(net.seconds(5_000).orElseThrow()).isCloseTo(100, within(1.0));
     }
 
     @Test
