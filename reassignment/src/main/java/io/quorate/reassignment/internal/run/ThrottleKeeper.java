@@ -86,9 +86,10 @@ public final class ThrottleKeeper {
     /** Refuses a rate below the lowest, before anything is done. */
     public static void check(DataRate rate, DataRate lowest) {
         if (rate.compareTo(lowest) < 0) {
-            throw new IllegalArgumentException("Throttle " + rate + " is below the minimum of " + lowest
-                    + ": a replica never catches up below the write rate times the replication factor. Use a higher rate, or"
-                    + " lower the minimum with lowestThrottle if you know the write rate.");
+            throw new IllegalArgumentException(
+                    "Throttle " + rate + " is below the minimum of " + lowest
+                            + ": a replica never catches up below the write rate times the replication factor. Use a higher rate, or"
+                            + " lower the minimum with lowestThrottle on ReassignmentExecutor.Builder if you know the write rate.");
         }
     }
 
