@@ -116,7 +116,7 @@ public final class TopicPolicies {
     }
 
     /**
-     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics} Only these rules are written to a policy file.
+     * {@return the rules for all topics, or for all {@linkplain #owned() owned} topics}
      *
      * <p>After a {@link #merge}, validation checks the rules of every declaration, but this method returns at most one rule set: the first
      * one that covers all the merged topics. If several declarations have owned names, none of their rule sets covers all topics, so only a
@@ -130,6 +130,15 @@ public final class TopicPolicies {
                 .filter(rules -> !rules.wantNothing())
                 .findFirst()
                 .orElse(TopicRules.none());
+    }
+
+    /** {@return the distinct rule sets that validation checks, each for its declaration's topics} Only a {@link #merge} has several. */
+    public List<TopicRules> ruleSets() {
+        return scopes.stream()
+                .map(PolicyScope::rules)
+                .filter(rules -> !rules.wantNothing())
+                .distinct()
+                .toList();
     }
 
     /**

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Several teams declare the topics of one cluster. */
 class OwnedTopicsTest {
@@ -65,6 +67,36 @@ class OwnedTopicsTest {
         assertThatThrownBy(() -> TopicPolicyFile.format(all))
                 .hasMessageContaining(
                         "Cannot write one policy file: the policies were merged from several files whose patterns and rules apply to different names. Write each file separately");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            minReplicationFactor: 3 | namePattern: a.*
+            minInSyncReplicas: 2 | racksSpanned: true
+            namePattern: a.* | namePattern: b.*
+            partitions: 1..6 | partitions: 3..12
+            """)
+    void aFileThatWouldLoseARuleIsNotWritten(String one, String other) {
+        assertThatThrownBy(() -> TopicPolicyFile.format(TopicPolicies.merge(List.of(rules(one), rules(other)))))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll(one.replace(": ", "="), other.replace(": ", "="), "write each separately");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            minReplicationFactor: 3 | minReplicationFactor: 3
+            minReplicationFactor: 3 | minReplicationFactor: 2
+            minInSyncReplicas: 2, racksSpanned: true | racksSpanned: true
+            partitions: 3..6 | partitions: 1..12
+            """)
+    void rulesThatImplyTheOthersAreWritten(String strict, String lenient) {
+        assertThat(TopicPolicyFile.format(rules(strict)))
+                .isEqualTo(TopicPolicyFile.format(TopicPolicies.merge(List.of(rules(strict), rules(lenient)))))
+                .isEqualTo(TopicPolicyFile.format(TopicPolicies.merge(List.of(rules(lenient), rules(strict)))));
+    }
+
+    private static TopicPolicies rules(String words) {
+        return TopicPolicyFile.parse("rules: {" + words + "}\ntopics: []", "rules.yaml");
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.quorate.topic.Mode;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicReport;
-import io.quorate.topic.TopicRules;
 import io.quorate.topic.TopicStep;
 import java.time.Duration;
 import java.util.Collection;
@@ -230,11 +229,11 @@ final class TopicReads {
     }
 
     private static boolean declaresReplicas(TopicPolicies policies) {
-        TopicRules rules = policies.rules();
         return isOpenEnded(policies)
-                || rules.minReplicationFactor().isPresent()
-                || rules.minInSyncReplicas().isPresent()
-                || rules.wantsRacksSpanned()
+                || policies.ruleSets().stream()
+                        .anyMatch(rules -> rules.minReplicationFactor().isPresent()
+                                || rules.minInSyncReplicas().isPresent()
+                                || rules.wantsRacksSpanned())
                 || policies.policies().stream()
                         .anyMatch(policy -> policy.replicationFactor().isPresent() || policy.isExact());
     }

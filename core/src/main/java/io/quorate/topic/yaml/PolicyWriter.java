@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Writes policies in the words that {@link PolicyReader} reads. */
 final class PolicyWriter {
@@ -74,7 +75,7 @@ final class PolicyWriter {
         if (!policies.owned().names().isEmpty()) {
             root.put("owns", List.copyOf(policies.owned().names()));
         }
-        Map<String, Object> rules = rules(policies.rules());
+        Map<String, Object> rules = rules(strictest(policies));
         if (!rules.isEmpty()) {
             root.put("rules", rules);
         }
@@ -87,6 +88,33 @@ final class PolicyWriter {
         }
         root.put("topics", topics);
         return root;
+    }
+
+    /** A file has one rule set, which must not accept a topic that another one rejects. */
+    private static TopicRules strictest(TopicPolicies policies) {
+        List<TopicRules> sets = policies.ruleSets();
+        return Stream.concat(sets.stream(), Stream.of(TopicRules.none()))
+                .filter(one -> sets.stream().allMatch(other -> implies(one, other)))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "Cannot write one policy file: the policies were merged from declarations with different rules, "
+                                + sets.stream().map(PolicyWriter::rules).toList()
+                                + ". Give one declaration all the rules, or write each separately."));
+    }
+
+    private static boolean implies(TopicRules one, TopicRules other) {
+        PartitionRange any = new PartitionRange(1, Integer.MAX_VALUE);
+        PartitionRange inner = one.partitions().orElse(any);
+        PartitionRange outer = other.partitions().orElse(any);
+        Map<String, Object> unordered = rules(other);
+        unordered.keySet().removeAll(List.of("minReplicationFactor", "minInSyncReplicas", "partitions"));
+        return one.minReplicationFactor().orElse(1)
+                        >= other.minReplicationFactor().orElse(1)
+                && one.minInSyncReplicas().orElse(0)
+                        >= other.minInSyncReplicas().orElse(0)
+                && inner.minimum() >= outer.minimum()
+                && inner.maximum() <= outer.maximum()
+                && rules(one).entrySet().containsAll(unordered.entrySet());
     }
 
     static Map<String, Object> rules(TopicRules rules) {

@@ -140,12 +140,13 @@ public final class TopicPolicyFile {
     }
 
     /**
-     * Formats policies as YAML that {@link #parse} reads back as equal policies. {@linkplain TopicPolicies#merge Merged} policies can have
-     * several sets of rules, but this method writes only the set that {@link TopicPolicies#rules()} returns.
+     * Formats policies as YAML that {@link #parse} reads back as equal policies. Of several {@linkplain TopicPolicies#ruleSets() rule sets},
+     * it writes the one that implies the others.
      *
      * @param policies the policies to write
      * @return YAML
-     * @throws IllegalArgumentException if the policies {@linkplain TopicPolicies#hasMultipleOwners() have multiple owners}
+     * @throws IllegalArgumentException if the policies {@linkplain TopicPolicies#hasMultipleOwners() have multiple owners}, or if no rule
+     *     set implies the others
      * @throws IllegalStateException if {@code snakeyaml-engine} is not on the class path
      */
     public static String format(TopicPolicies policies) {
