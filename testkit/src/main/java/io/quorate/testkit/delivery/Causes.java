@@ -107,6 +107,11 @@ final class Causes {
 
     private Optional<String> ofReordering(Item item, String fault) {
         OptionalLong overtaken = ledger.overtakenInTopic(item);
+        if (overtaken.isPresent() && !evidence.appendTimeTopics.isEmpty()) {
+            return Optional.of("Seen: their records were written after later ones. Possible causes: retries without"
+                    + " enable.idempotence=true, sends from a thread pool. LogAppendTime hides which; to tell them apart, test "
+                    + Texts.list(evidence.appendTimeTopics) + " with message.timestamp.type=CreateTime");
+        }
         if (overtaken.isPresent()) {
             return Optional.of(
                     overtaken.getAsLong() > 0

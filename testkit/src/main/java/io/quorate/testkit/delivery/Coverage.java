@@ -128,7 +128,7 @@ final class Coverage {
             evidence.limits.add(
                     "commits ahead of the output (the input names no offsets; use inputTopic or application)");
         }
-        if (subject.check().isAsync() && sender.pooled) {
+        if (subject.check().isAsync() && sender.isPooled()) {
             evidence.limits.add(
                     "the order of sends from a pool during faults (records were created after the input call had returned)");
         }

@@ -152,6 +152,8 @@ public final class DeliveryCheck {
      * recognizes a swap by the pool from the timestamps in the {@code RecordMetadata}: the earlier item has the later timestamp. Before the
      * first fault, such a swap is reported as reordering only if the two timestamps are more than 250 ms apart. Thread scheduling can cause
      * smaller swaps. From the first fault on, swaps by the pool are ignored, because any thread pool can reorder its sends during a fault.
+     * On a topic with {@code LogAppendTime}, timestamps cannot reveal a pool, so every swap is reported unless the future comes from
+     * {@code ExecutorService.submit}.
      *
      * @param input the call, which is made from one thread per key
      * @return this

@@ -36,6 +36,9 @@ final class Evidence {
     /** The topics that {@code FAILED_SENDS} has reported on. */
     final Set<String> sendsTried = new HashSet<>();
 
+    /** The topics with {@code LogAppendTime} that an asynchronous input writes. */
+    final Set<String> appendTimeTopics = new TreeSet<>();
+
     final Set<String> unreplicated = new TreeSet<>();
     int kills;
     int exits;

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -200,6 +202,22 @@ final class Footprint implements Outage.View {
                 return true;
             }
             throw e;
+        }
+    }
+
+    /** Empty if it cannot be read, because the check does not require that permission. */
+    Optional<String> timestampType(String topic) throws InterruptedException {
+        try {
+            return get(
+                            "topic configs",
+                            admin.describeConfigs(List.of(resource(topic))).all())
+                    .values()
+                    .stream()
+                    .findFirst()
+                    .map(config -> config.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG))
+                    .map(ConfigEntry::value);
+        } catch (WorkloadException e) {
+            return Optional.empty();
         }
     }
 

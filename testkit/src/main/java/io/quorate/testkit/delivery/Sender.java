@@ -8,8 +8,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,8 +59,13 @@ final class Sender {
     volatile boolean slow;
     volatile boolean yieldsRecords;
 
-    /** Whether a record was created after its call had returned. */
-    volatile boolean pooled;
+    /** The topics with {@code LogAppendTime}, whose timestamps do not show when a record was created. */
+    volatile Set<String> appendTimeTopics = Set.of();
+
+    /** The topics of the records whose timestamps are later than the return of their calls. */
+    private final Set<String> lateTopics = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean yieldsTasks;
 
     volatile @Nullable Throwable error;
 
@@ -143,19 +152,37 @@ final class Sender {
 
     private void accepted(Call call, @Nullable Object result) {
         Optional<RecordMetadata> written = metadata(result);
+        boolean inOrder = call.overlap() == Overlap.ORDERED;
         if (written.isPresent()) {
             yieldsRecords = true;
-            if (written.get().timestamp() > call.returnedMillis()) {
-                pooled = true;
-            }
+            inOrder |= keepsItsPlace(call, written.get());
             ledger.written(call.item(), written.get());
         }
-        if (call.overlap() == Overlap.ORDERED
-                || written.filter(one -> one.hasTimestamp() && one.timestamp() <= call.returnedMillis())
-                        .isPresent()) {
+        if (inOrder) {
             ledger.handedOverInOrder(call.item());
         }
         ledger.finished(call.item(), Outcome.ACKNOWLEDGED, time.nanos());
+    }
+
+    /** Only evidence of a thread pool excuses a swap: the record's creation time, or else the type of the future. */
+    private boolean keepsItsPlace(Call call, RecordMetadata written) {
+        if (call.answer().getClass().getName().startsWith(RecordMetadata.class.getPackageName())) {
+            return true; // the producer's own future, so it had the record when the call returned
+        }
+        boolean isTask = call.answer() instanceof FutureTask || call.answer() instanceof ForkJoinTask;
+        if (isTask) {
+            yieldsTasks = true;
+        }
+        boolean isLate = written.timestamp() > call.returnedMillis();
+        if (isLate) {
+            lateTopics.add(written.topic());
+        }
+        return (written.hasTimestamp() && !isLate) || (!isTask && appendTimeTopics.contains(written.topic()));
+    }
+
+    /** Whether a record seems to have been created after its call had returned. */
+    boolean isPooled() {
+        return lateTopics.stream().anyMatch(topic -> yieldsTasks || !appendTimeTopics.contains(topic));
     }
 
     private void failed(Item item, Throwable e) {

@@ -87,8 +87,9 @@ final class StartUp {
     private void overlap(Subject subject) throws InterruptedException {
         Sender sender = subject.traffic().sender();
         if (sender.yieldsRecords) {
+            readTimestampTypes(subject);
             sender.overlap = Overlap.OF_RECORDS;
-            if (sender.pooled) {
+            if (sender.isPooled()) {
                 // During a fault, even a pool that only adapts a blocking call releases its sends in any order.
                 run.sleep(POOL_TRIAL);
                 run.awaitOutput();
@@ -108,6 +109,22 @@ final class StartUp {
                     .limits
                     .add("several items of a key in flight (the input is not known to keep them in order)");
         }
+    }
+
+    private void readTimestampTypes(Subject subject) throws InterruptedException {
+        Evidence evidence = subject.evidence();
+        for (String topic : run.footprint().topicNames()) {
+            if (subject.ledger().entersBy(topic)) {
+                Optional<String> type = run.footprint().timestampType(topic);
+                if (type.equals(Optional.of("LogAppendTime"))) {
+                    evidence.appendTimeTopics.add(topic);
+                } else if (type.isEmpty() && subject.traffic().sender().isPooled()) {
+                    evidence.limits.add("the order of sends in flight, if " + topic
+                            + " has LogAppendTime (its configs cannot be read; grant DescribeConfigs)");
+                }
+            }
+        }
+        subject.traffic().sender().appendTimeTopics = Set.copyOf(evidence.appendTimeTopics);
     }
 
     private String noOutput(Subject subject, long since) throws InterruptedException {

@@ -19,14 +19,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KafkaStreams;
@@ -167,6 +173,62 @@ class DeliveryCheckIT {
                 .contains("Not tested:", "single has one replica");
         assertThatThrownBy(reports.get(3)::assertConclusive).hasMessageContaining("single has one replica");
         assertThat(reports.get(1).describe()).doesNotContain("one replica");
+    }
+
+    @Test
+    void logAppendTimeHidesNoReorderingProducerAndBlamesNoSoundOne() throws Exception {
+        ExecutorService pool = Executors.newFixedThreadPool(4);
+        applications.push(pool::shutdownNow);
+        Send likeSpring = (producer, record) -> {
+            CompletableFuture<RecordMetadata> result = new CompletableFuture<>();
+            var unused = producer.send(record, (metadata, error) -> {
+                if (error == null) {
+                    result.complete(metadata);
+                } else {
+                    result.completeExceptionally(error);
+                }
+            });
+            return result;
+        };
+        // Retries reorder only by chance. A second producer that lingers always does.
+        Producer<String, String> lingering = producer("lingering", Map.of("linger.ms", 2_000));
+        UnaryOperator<Send> reordering =
+                send -> (producer, record) -> send.send(record.value().endsWith("7") ? lingering : producer, record);
+
+        List<DeliveryReport> reports = CheckRun.run(
+                cluster,
+                List.of(
+                        withAppendTime("stamped-plain", reordering.apply(Producer::send))
+                                .faults(DeliveryFault.BELOW_MIN_ISR),
+                        withAppendTime("stamped-wrapped", reordering.apply(likeSpring)),
+                        withAppendTime("stamped-idempotent", likeSpring),
+                        withAppendTime(
+                                "stamped-pooled",
+                                (producer, record) ->
+                                        pool.submit(() -> producer.send(record).get()))));
+
+        assertThat(reports.subList(0, 2)).allSatisfy(report -> assertThatThrownBy(report::assertOrderedByKey)
+                .hasMessageContainingAll("enable.idempotence=true", "message.timestamp.type=CreateTime"));
+        assertThat(reports.get(2).assertOrderedByKey().describe()).doesNotContain("sends from a pool");
+        assertThat(reports.get(3).assertOrderedByKey().describe()).contains("sends from a pool");
+    }
+
+    private interface Send {
+        Future<?> send(Producer<String, String> producer, ProducerRecord<String, String> record);
+    }
+
+    private DeliveryCheck withAppendTime(String topic, Send send) throws Exception {
+        Producer<String, String> producer = producer(topic, Map.of());
+        var type =
+                new AlterConfigOp(new ConfigEntry("message.timestamp.type", "LogAppendTime"), AlterConfigOp.OpType.SET);
+        cluster.admin()
+                .incrementalAlterConfigs(Map.of(Footprint.resource(topic), List.of(type)))
+                .all()
+                .get();
+        KafkaAssertions.assertThat(cluster).topic(topic).hasConfig("message.timestamp.type", "LogAppendTime");
+        return check().itemsPerSecond(20)
+                .inputAsync(item -> send.send(producer, new ProducerRecord<>(topic, item.key(), "" + item.id())))
+                .outputTopic(topic, ConsumerRecord::value);
     }
 
     @Test
