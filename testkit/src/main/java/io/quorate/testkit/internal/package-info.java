@@ -1,4 +1,4 @@
-/** What the packages of the testkit share, and nobody else may use. */
+/** What the packages of the testkit and its lifecycle for upgrades share. Internal: it changes without notice. */
 @NullMarked
 package io.quorate.testkit.internal;
 

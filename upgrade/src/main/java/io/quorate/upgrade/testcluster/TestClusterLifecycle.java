@@ -9,6 +9,7 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.testkit.distribution.DistributionException;
 import io.quorate.testkit.distribution.KafkaDistribution;
+import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
@@ -22,10 +23,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -192,12 +191,8 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
             throw new LifecycleException(
                     nodeId, "Could not wipe the storage of node " + nodeId + ": it is running or is a broker.", null);
         }
-        try (Stream<Path> files = Files.walk(node.dataDirectory())) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (NoSuchFileException e) {
-            // It has never been started.
+        try {
+            FileDeletion.delete(node.dataDirectory());
         } catch (IOException e) {
             throw new LifecycleException(nodeId, "Could not wipe the storage of node " + nodeId + ": " + e, e);
         }

@@ -4,6 +4,7 @@ package io.quorate.testkit.cluster.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.testkit.cluster.internal.jvm.SharedLife;
+import io.quorate.testkit.internal.FileDeletion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -59,20 +60,16 @@ public final class AbandonedFiles {
             for (Path directory : directories) {
                 Path owner = directory.resolve(OWNER);
                 if (Files.isReadable(owner) && isGone(Files.readString(owner, UTF_8))) {
-                    delete(directory, owner);
+                    delete(directory);
                 }
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             LOGGER.debug("Cannot delete all files of abandoned test clusters", e);
         }
     }
 
-    /** The owner last: whoever is stopped half-way has to be followed by somebody else. */
-    private static void delete(Path directory, Path owner) throws IOException {
-        try (DirectoryStream<Path> content = Files.newDirectoryStream(directory, file -> !file.equals(owner))) {
-            content.forEach(ClusterFiles::delete);
-        }
-        ClusterFiles.delete(directory);
+    static boolean delete(Path directory) {
+        return FileDeletion.tryDelete(directory, directory.resolve(OWNER));
     }
 
     private static boolean isGone(String owner) {

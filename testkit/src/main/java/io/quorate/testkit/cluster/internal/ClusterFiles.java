@@ -3,16 +3,16 @@ package io.quorate.testkit.cluster.internal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The directory of a cluster, and what becomes of it. */
 public final class ClusterFiles {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterFiles.class);
+
     private final Path directory;
     private volatile boolean kept;
 
@@ -65,31 +65,8 @@ public final class ClusterFiles {
     }
 
     public void deleteUnlessKept() {
-        if (!kept) {
-            delete(directory);
-        }
-    }
-
-    static void delete(Path directory) {
-        try {
-            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.deleteIfExists(file);
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
-                        throws IOException {
-                    Files.deleteIfExists(visited);
-                    return FileVisitResult.CONTINUE;
-                }
-            });
-        } catch (NoSuchFileException e) {
-            // Gone is what we want.
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot delete " + directory, e);
+        if (!kept && !AbandonedFiles.delete(directory)) {
+            LOGGER.warn("Cannot delete all files in {}; a later test run will try again", directory);
         }
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.cluster.TestNode;
+import io.quorate.testkit.internal.FileDeletion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -88,15 +89,17 @@ public final class LostBootstrap {
     }
 
     private static void reset(TestNode node, int format) {
-        node.logDirs().forEach(ClusterFiles::delete);
         Path log = node.logFile();
         try {
+            for (Path logDir : node.logDirs()) {
+                FileDeletion.delete(logDir);
+            }
             if (Files.exists(log)) {
                 Files.move(
                         log, log.resolveSibling(log.getFileName() + "." + format), StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot rename " + log, e);
+            throw new UncheckedIOException("Cannot reset the files of node " + node.nodeId(), e);
         }
     }
 }

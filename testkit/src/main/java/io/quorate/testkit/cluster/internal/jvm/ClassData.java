@@ -9,6 +9,7 @@ import io.quorate.testkit.cluster.internal.ShortDigest;
 import io.quorate.testkit.cluster.internal.spec.Wiring;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,7 +100,7 @@ public final class ClassData {
         }
     }
 
-    private void train(Path archive, Path failed, Consumer<List<String>> training) throws IOException {
+    private void train(Path archive, Path failed, Consumer<List<String>> training) {
         Path draft = archive.resolveSibling("draft-" + archive.getFileName());
         try {
             training.accept(List.of((aheadOfTime ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + draft));
@@ -113,8 +114,8 @@ public final class ClassData {
                     e);
             QuorateCache.write(failed, String.valueOf(e).getBytes(UTF_8));
         } finally {
-            Files.deleteIfExists(draft);
-            Files.deleteIfExists(draft.resolveSibling(draft.getFileName() + ".config")); // of a JVM that was killed
+            FileDeletion.tryDelete(draft);
+            FileDeletion.tryDelete(draft.resolveSibling(draft.getFileName() + ".config")); // of a JVM that was killed
         }
     }
 

@@ -30,6 +30,7 @@ public final class NodeJar {
             "io/quorate/testkit/cluster/internal/jvm/NodeMain$ToolEnded.class",
             "io/quorate/testkit/cluster/internal/jvm/NodeMetric.class",
             "io/quorate/testkit/cluster/internal/jvm/SharedLife.class",
+            "io/quorate/testkit/internal/FileDeletion.class",
             "io/quorate/testkit/time/Time.class",
             "io/quorate/testkit/time/SystemTime.class",
             "io/quorate/testkit/security/internal/PlainUsers.class",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.cluster.internal.jvm;
 
+import io.quorate.testkit.internal.FileDeletion;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -50,7 +51,7 @@ public final class NodeMain {
         if (arguments.length > 2) {
             Path told = Path.of(arguments[2]);
             List<String> lines = Files.readAllLines(told);
-            Files.delete(told);
+            FileDeletion.tryDelete(told);
             prepare(lines.get(0), lines.subList(1, lines.size()).toArray(new String[0]));
         }
         invoke(arguments[0], new String[] {arguments[1]});

@@ -3,6 +3,7 @@ package io.quorate.testkit.cluster.internal.jvm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.testkit.internal.FileDeletion;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ final class NodeMetric {
             String[] parts = line.split("\t", 2);
             values.put(parts[1], Double.valueOf(parts[0]));
         }
-        Files.delete(answer);
+        FileDeletion.tryDelete(answer);
         return values;
     }
 }

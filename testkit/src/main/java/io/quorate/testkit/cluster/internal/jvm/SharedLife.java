@@ -3,9 +3,9 @@ package io.quorate.testkit.cluster.internal.jvm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -13,13 +13,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /**
  * The life line of a node in a shared cluster, which outlives the process that started it. Whoever uses the cluster holds a lock,
  * which ends with him, however he ends; whoever gives it back writes until when it is kept for the next. The node looks each
- * second, and ends when the lock is free and that time is over, or was never written. It runs in the node, with nothing but the JDK and {@link Time}.
+ * second, and ends when the lock is free and that time is over, or was never written. It runs in the node, with nothing but the JDK and the {@link NodeJar}.
  */
 public final class SharedLife implements Runnable {
     /** The system property that names the file with the state of the cluster. */
@@ -56,7 +54,8 @@ public final class SharedLife implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // nobody does; a node that is not watched must not continue
         }
-        deleteFiles();
+        // Each node deletes what it can, because the others may still be writing.
+        FileDeletion.tryDelete(clusterDirectory, clusterDirectory.resolve(OWNER));
         Runtime.getRuntime().halt(129);
     }
 
@@ -88,30 +87,5 @@ public final class SharedLife implements Runnable {
                 .mapToLong(line -> Long.parseLong(line.substring(FREE_UNTIL.length())))
                 .findFirst()
                 .orElse(0);
-    }
-
-    /** Each node deletes what it can; the last one finds nobody who still writes. The owner's name goes last, for who follows. */
-    private void deleteFiles() {
-        Path owner = clusterDirectory.resolve(OWNER);
-        try (Stream<Path> files = Files.walk(clusterDirectory)) {
-            files.sorted(Comparator.reverseOrder())
-                    .filter(file -> !file.equals(owner) && !file.equals(clusterDirectory))
-                    .forEach(SharedLife::delete);
-        } catch (IOException | UncheckedIOException e) {
-            return; // another node is at it
-        }
-        String[] left = clusterDirectory.toFile().list();
-        if (left != null && left.length <= 1) {
-            delete(owner);
-            delete(clusterDirectory);
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            // Left to whoever looks for files whose owner is gone.
-        }
     }
 }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.cluster.internal.jvm.SharedLife;
 import io.quorate.testkit.distribution.QuorateCache;
+import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.testkit.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,14 +135,10 @@ public final class SharedLease {
 
     /** Ends the cluster for everybody: nodes that still run see that its state is gone. */
     public void end() {
-        try {
-            Files.deleteIfExists(state);
-            Files.deleteIfExists(Path.of(state + SharedLife.LOCK));
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot delete " + state, e);
-        } finally {
-            close();
+        if (FileDeletion.tryDelete(state)) {
+            FileDeletion.tryDelete(Path.of(state + SharedLife.LOCK));
         }
+        close();
     }
 
     private void close() {
