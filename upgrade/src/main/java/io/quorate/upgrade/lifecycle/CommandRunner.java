@@ -11,12 +11,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs one command to its end. Its output goes to a file, not to a pipe: a daemon that it starts may keep a pipe open for
  * ever.
  */
 final class CommandRunner {
+    private static final Logger LOGGER = LoggerFactory.getLogger(CommandRunner.class);
     private static final int OUTPUT = 64 * 1024;
 
     private CommandRunner() {}
@@ -57,7 +60,7 @@ final class CommandRunner {
                 int exitCode = run(nodeId, new ProcessBuilder(command), input, timeout, output);
                 return new Finished(exitCode, tail(output));
             } finally {
-                Files.deleteIfExists(output);
+                discard(output);
             }
         } catch (IOException e) {
             throw new LifecycleException(nodeId, "Could not run " + command + whom(nodeId) + ": " + e.getMessage(), e);
@@ -74,10 +77,21 @@ final class CommandRunner {
                 int exitCode = run(-1, new ProcessBuilder(command).redirectInput(input.toFile()), "", timeout, output);
                 return new Finished(exitCode, new String(Files.readAllBytes(output), UTF_8));
             } finally {
-                Files.deleteIfExists(output);
+                discard(output);
             }
         } finally {
-            Files.deleteIfExists(input);
+            discard(input);
+        }
+    }
+
+    /** Windows cannot delete a file that the command's child or a virus scanner has open, which says nothing about the command's result. */
+    private static void discard(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOGGER.warn(
+                    "Could not delete the temporary file {}; trying again when the JVM exits ({})", file, e.toString());
+            file.toFile().deleteOnExit();
         }
     }
 
