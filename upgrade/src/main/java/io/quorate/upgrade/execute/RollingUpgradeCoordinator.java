@@ -244,7 +244,8 @@ public final class RollingUpgradeCoordinator {
          * restore the node's previous release and settings before ending.
          *
          * <p>Time during which the cluster's state cannot be read is counted separately, against a limit of the same length. If that limit
-         * is reached, the run also ends as {@code BLOCKED}, but never restores the node.
+         * is reached, the run also ends as {@code BLOCKED}, but restores the node only if it is the
+         * cluster's only one and its host reports it as running.
          *
          * @param value a positive duration
          * @return this builder
