@@ -59,7 +59,9 @@ final class EmbeddedCluster {
     /** Returns whether every line of the checklist is met. */
     boolean run() throws Exception {
         say("Starting a single-broker cluster");
-        try (TestCluster cluster = TestCluster.builder().nodes(1).start();
+        // On a slow machine, the killed broker needs more than the default minute to recover its logs under load.
+        try (TestCluster cluster =
+                        TestCluster.builder().nodes(1).startTimeout(JOB_TIMEOUT).start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             createTopics(cluster);
             out.printf(
