@@ -152,6 +152,9 @@ final class SecuredCluster {
     private static List<String> changed(ConfigResource resource, Config config) {
         return config.entries().stream()
                 .filter(entry -> CHANGED.contains(entry.source()))
+                // Any broker may describe a topic, and their retentions differ. Each is compared under its broker.
+                .filter(entry -> !entry.name().equals("retention.ms")
+                        || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .map(entry -> resource.name() + " " + entry.name() + "=" + entry.value())
                 .toList();
     }
