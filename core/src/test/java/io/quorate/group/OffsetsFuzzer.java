@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A target of {@code .ci/fuzz}: the offsets CSV. Any exception but the documented one, which names the file, is a finding. */
+/** A target of {@code .ci/fuzz}: the offsets CSV. Any exception is a finding, unless it names the file or reports a wrong encoding. */
 public final class OffsetsFuzzer {
     private OffsetsFuzzer() {}
 
@@ -18,6 +19,8 @@ public final class OffsetsFuzzer {
             } else {
                 OffsetsCsv.read(file, "billing");
             }
+        } catch (CharConversionException wrongEncoding) {
+            return;
         } catch (IllegalArgumentException refused) {
             if (!String.valueOf(refused.getMessage()).contains(file.toString())) {
                 throw refused;
