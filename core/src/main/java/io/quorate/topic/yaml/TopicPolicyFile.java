@@ -141,7 +141,7 @@ public final class TopicPolicyFile {
 
     /**
      * Formats policies as YAML that {@link #parse} reads back as equal policies. Of several {@linkplain TopicPolicies#ruleSets() rule sets},
-     * it writes the one that implies the others.
+     * it writes the one that implies the others, so a merge is read back as equivalent policies, but not as equal ones.
      *
      * @param policies the policies to write
      * @return YAML
