@@ -44,6 +44,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -83,11 +84,14 @@ class ZooKeeperOutageIT {
             Reassignments moves = Reassignments.of(quorate).throttle(DataRate.ofMegabytesPerSecond(1));
             try (ReassignmentExecution move =
                     moves.start(moves.plan(ReassignmentGoal.moveTopics(Set.of("archive"), 2)))) {
-                await(() -> !cluster.admin()
-                        .listPartitionReassignments()
-                        .reassignments()
-                        .get()
-                        .isEmpty());
+                // A broker needs ZooKeeper to create a replica. Until it has, the controller's own
+                // retries of LeaderAndIsr would take one more handler every 30 seconds.
+                await(() -> hasRecords(cluster, 2, new TopicPartition("archive", 0)));
+                assertThat(cluster.admin()
+                                .listPartitionReassignments()
+                                .reassignments()
+                                .get())
+                        .isNotEmpty();
 
                 cluster.kill(Link.ZOOKEEPER);
                 write(producer, Duration.ofMinutes(5));
@@ -269,6 +273,13 @@ class ZooKeeperOutageIT {
                 .flatMap(poll -> poll.state())
                 .filter(state -> state.topicConfigs().orElse(Map.of()).containsKey("orders"))
                 .isPresent()));
+    }
+
+    private static boolean hasRecords(TestCluster cluster, int broker, TopicPartition partition) throws Exception {
+        return cluster.admin().describeLogDirs(List.of(broker)).allDescriptions().get().values().stream()
+                .flatMap(dirs -> dirs.values().stream())
+                .map(dir -> dir.replicaInfos().get(partition))
+                .anyMatch(replica -> replica != null && replica.size() > 0);
     }
 
     private static void create(TestCluster cluster, NewTopic topic) throws Exception {
