@@ -179,21 +179,23 @@ class DeliveryCheckIT {
     void logAppendTimeHidesNoReorderingProducerAndBlamesNoSoundOne() throws Exception {
         ExecutorService pool = Executors.newFixedThreadPool(4);
         applications.push(pool::shutdownNow);
-        Send likeSpring = (producer, record) -> {
-            CompletableFuture<RecordMetadata> result = new CompletableFuture<>();
-            var unused = producer.send(record, (metadata, error) -> {
-                if (error == null) {
-                    result.complete(metadata);
-                } else {
-                    result.completeExceptionally(error);
-                }
-            });
-            return result;
-        };
+        Send likeSpring = DeliveryCheckIT::sendLikeSpring;
         // Retries reorder only by chance. A second producer that lingers always does.
         Producer<String, String> lingering = producer("lingering", Map.of("linger.ms", 2_000));
         UnaryOperator<Send> reordering =
                 send -> (producer, record) -> send.send(record.value().endsWith("7") ? lingering : producer, record);
+
+        // With LogAppendTime this pool would look like a reordering producer. The report's remedy is CreateTime.
+        ExecutorService hiddenPool = Executors.newFixedThreadPool(4);
+        applications.push(hiddenPool::shutdownNow);
+        Producer<String, String> created = producer("created-pooled", Map.of());
+        DeliveryCheck remedy = check().itemsPerSecond(20)
+                .inputAsync(item -> CompletableFuture.supplyAsync(
+                        () -> sendLikeSpring(
+                                        created, new ProducerRecord<>("created-pooled", item.key(), "" + item.id()))
+                                .join(),
+                        hiddenPool))
+                .outputTopic("created-pooled", ConsumerRecord::value);
 
         List<DeliveryReport> reports = CheckRun.run(
                 cluster,
@@ -205,12 +207,27 @@ class DeliveryCheckIT {
                         withAppendTime(
                                 "stamped-pooled",
                                 (producer, record) ->
-                                        pool.submit(() -> producer.send(record).get()))));
+                                        pool.submit(() -> producer.send(record).get())),
+                        remedy));
 
         assertThat(reports.subList(0, 2)).allSatisfy(report -> assertThatThrownBy(report::assertOrderedByKey)
                 .hasMessageContainingAll("enable.idempotence=true", "message.timestamp.type=CreateTime"));
         assertThat(reports.get(2).assertOrderedByKey().describe()).doesNotContain("sends from a pool");
         assertThat(reports.get(3).assertOrderedByKey().describe()).contains("sends from a pool");
+        assertThat(reports.get(4).assertOrderedByKey().describe()).contains("sends from a pool");
+    }
+
+    private static CompletableFuture<RecordMetadata> sendLikeSpring(
+            Producer<String, String> producer, ProducerRecord<String, String> record) {
+        CompletableFuture<RecordMetadata> result = new CompletableFuture<>();
+        var unused = producer.send(record, (metadata, error) -> {
+            if (error == null) {
+                result.complete(metadata);
+            } else {
+                result.completeExceptionally(error);
+            }
+        });
+        return result;
     }
 
     private interface Send {
