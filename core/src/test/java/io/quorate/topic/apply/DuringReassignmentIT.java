@@ -24,7 +24,10 @@ import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.ExistingTopics;
+import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
+import io.quorate.topic.TopicReport;
+import io.quorate.topic.TopicRules;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +112,25 @@ class DuringReassignmentIT {
         assertThat(configs.plan(ConfigUpdate.of(Configs.topic("configured")).set("min.insync.replicas", "2"))
                         .describe())
                 .contains("has 1 target replica");
+    }
+
+    @Test
+    void theSecondRuleSetOfAMergeJudgesTheTargetOfAMove() {
+        startMove("merged");
+        TopicPolicies names = TopicPolicies.builder()
+                .topic(TopicPolicy.named("merged").partitions(1).build())
+                .rules(TopicRules.builder().namePattern("[a-z]+").build())
+                .build();
+        TopicPolicies replicas = TopicPolicies.builder()
+                .rules(TopicRules.builder().minReplicationFactor(2).build())
+                .build();
+
+        TopicReport report = TopicReconciler.using(root)
+                .observe(TopicPolicies.merge(List.of(names, replicas)).forOwnTopics());
+
+        assertThat(report.violations()).as(report.describe()).singleElement().satisfies(drift -> assertThat(
+                        drift.describe())
+                .contains("replication factor"));
     }
 
     @Test
