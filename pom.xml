@@ -499,6 +499,10 @@
             <failOnWarnings>true</failOnWarnings>
             <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             <quiet>true</quiet>
+            <!-- A run is too short for the optimizing compiler to pay off. -->
+            <additionalJOptions>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </additionalJOptions>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>
             <!-- The list of Kafka's packages is a local file, so the build needs no network. -->

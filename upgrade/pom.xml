@@ -13,7 +13,6 @@
   <description>Rolling upgrades and restarts of Apache Kafka clusters on hosts and Kubernetes, with health gates, rollback, and the migration from ZooKeeper to KRaft</description>
 
   <properties>
-    <quorate.unit.jit>4</quorate.unit.jit>
     <quorate.module.name>io.quorate.upgrade</quorate.module.name>
     <quorate.module.phase>prepare-package</quorate.module.phase>
     <quorate.pure.packages>io.quorate.upgrade.plan:io.quorate.upgrade.version</quorate.pure.packages>
@@ -143,4 +142,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Only the simulations of the second tier are long enough for the optimizing compiler. -->
+      <id>ci</id>
+      <properties>
+        <quorate.unit.jit>4</quorate.unit.jit>
+      </properties>
+    </profile>
+  </profiles>
 </project>
