@@ -154,6 +154,20 @@ public interface BrokerLifecycle {
     }
 
     /**
+     * Returns what the node would start with if it were restarted now. Changes nothing. A plan compares the result with the running node,
+     * and judges each difference like a requested change. A run repeats this before it stops the node.
+     *
+     * @param nodeId the node id
+     * @param keys the config keys to report; none of them holds a secret. Take into account whatever replaces a value of the file, such as
+     *     {@code --override} arguments. Declare a key unreadable if you cannot determine its value, because an omitted key counts as removed
+     * @return the next start. If it is unavailable, the plan has a note, and a run notices an edit only after the broker has started with
+     *     it, which can be too late for its records
+     */
+    default Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
+        return notAvailable("next start of node " + nodeId);
+    }
+
+    /**
      * Returns the end offset of the node's newest metadata snapshot, from the name of the newest file
      * {@code __cluster_metadata-0/<offset>-<epoch>.checkpoint}. After {@code metadata.version} is lowered, an older release can start only
      * from a snapshot that was taken after the downgrade.

@@ -15,6 +15,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.FenceGuard;
 import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
@@ -224,6 +225,16 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
                 .removeIf(text ->
                         !keys.contains(text.getKey()) || !text.getValue().contains("${"));
         return Observed.present(texts);
+    }
+
+    @Override
+    public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
+        NextStart.Builder next = NextStart.builder()
+                .release(KafkaVersion.of(cluster.node(nodeId).release().toString()));
+        Map<String, String> file = new TreeMap<>(cluster.properties(nodeId));
+        file.keySet().retainAll(keys);
+        file.forEach(next::setting);
+        return Observed.present(next.build());
     }
 
     @Override
