@@ -4,6 +4,8 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
+import io.quorate.time.Time;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.JournalSession;
@@ -23,22 +25,30 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The journal that a release wrote while it migrated {@link SimulatedMigration} up to the finalization. */
+/** Journals that releases wrote: of {@link SimulatedMigration} up to the finalization, and of a real takeover that failed. */
 class ReleasedMigrationTest {
     private static final String CLUSTER = "simulated";
     private static final ReleasedFile JOURNAL = ReleasedFile.of("2319528/migration-journal");
+    private static final String TAKEOVER = "082dff46/migration-journal-takeover";
+    private static final String TAKEOVER_CLUSTER = "U9ULzmFwSRaLlaPgKJ19qg";
 
     @TempDir
     private Path directory;
 
-    @Test
-    void everyRecordIsReadWhole() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"2319528/migration-journal, " + CLUSTER, TAKEOVER + ", " + TAKEOVER_CLUSTER})
+    void everyRecordIsReadWhole(String name, String cluster) throws IOException {
+        ReleasedFile journal = ReleasedFile.of(name);
         Path again = directory.resolve("again");
-        append(FileUpgradeJournal.in(again), read(FileUpgradeJournal.in(JOURNAL.copyTo(directory))));
+        try (JournalSession from =
+                        FileUpgradeJournal.in(journal.copyTo(directory)).open(cluster);
+                JournalSession to = FileUpgradeJournal.in(again).open(cluster)) {
+            from.read().forEach(to::append);
+        }
 
-        Path file = Path.of(CLUSTER, "upgrade.journal");
+        Path file = Path.of(cluster, "upgrade.journal");
         ReleasedFile.assertWhole(
-                Files.readString(JOURNAL.path().resolve(file)).replaceAll("(?m)^\\p{XDigit}{8} ", ""),
+                Files.readString(journal.path().resolve(file)).replaceAll("(?m)^\\p{XDigit}{8} ", ""),
                 Files.readString(again.resolve(file)));
     }
 
@@ -59,6 +69,21 @@ class ReleasedMigrationTest {
                 .filteredOn(record -> record.kind() == UpgradeRecord.Kind.RUN_BEGUN)
                 .as("the released run is resumed")
                 .containsExactly(records.get(0));
+    }
+
+    @Test
+    void aFailedTakeoverIsAnUnfinishedRun() throws IOException {
+        List<UpgradeRecord> records = FileUpgradeJournal.in(
+                        ReleasedFile.of(TAKEOVER).copyTo(directory))
+                .read(TAKEOVER_CLUSTER);
+
+        RunJournal run = new RunJournal(records, Time.system());
+
+        assertThat(run.runId()).isEqualTo("aa96640c-191d-46aa-959f-770efeafee36");
+        assertThat(run.isIntended(RunJournal.Action.MIGRATION, "takeover")).isTrue();
+        assertThat(run.outcome()).contains(Outcome.BLOCKED);
+        assertThat(run.isSettled()).isFalse();
+        assertThat(run.interrupted()).containsExactly(1);
     }
 
     private static void run(SimulatedMigration migration, UpgradeJournal journal, Mode mode, Outcome expected) {
