@@ -28,6 +28,7 @@ import io.quorate.observe.Section;
 import io.quorate.upgrade.internal.FormerControllers;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -35,6 +36,7 @@ import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.StartHazards;
 import io.quorate.upgrade.version.DetectedVersion;
@@ -167,7 +169,8 @@ public final class UpgradeObserver {
 
     /**
      * Observes the cluster as {@link #observe()} does, and also reads the data needed to validate the request's config changes. This method
-     * asks the {@link BrokerLifecycle} (your adapter that stops, updates and starts nodes) whether those changes can be applied.
+     * asks the {@link BrokerLifecycle} (your adapter that stops, updates and starts nodes) whether those changes can be applied, and what
+     * each node would start with.
      *
      * @param request the request that is going to be planned
      * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
@@ -175,9 +178,12 @@ public final class UpgradeObserver {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradeSurvey observe(UpgradeRequest request) {
-        UpgradeSurvey plain = observe();
-        UpgradeSurvey survey =
-                request.changesSettings() || hasDynamicValues(plain.state()) ? withSettings(plain, request) : plain;
+        UpgradeSurvey plain = withNextStarts(observe(), request);
+        boolean hasFiles = plain.nextStarts().values().stream()
+                .anyMatch(next -> next.value().isPresent());
+        UpgradeSurvey survey = hasFiles || request.changesSettings() || hasDynamicValues(plain.state())
+                ? withSettings(plain, request)
+                : plain;
         if (lifecycle == null || !request.changesSettings()) {
             return survey;
         }
@@ -191,6 +197,29 @@ public final class UpgradeObserver {
         return survey.toBuilder()
                 .changeObstacles(lifecycle.changeObstacles(changes))
                 .build();
+    }
+
+    private UpgradeSurvey withNextStarts(UpgradeSurvey survey, UpgradeRequest request) {
+        Map<Integer, Observed<NextStart>> next = new TreeMap<>();
+        survey.statuses().forEach((node, status) -> {
+            if (lifecycle != null && status.state() != ProcessState.UNKNOWN && request.restarts(node)) {
+                next.put(node, lifecycle.nextStart(node, PendingEdits.KEYS));
+            }
+        });
+        return survey.toBuilder().nextStarts(next).build();
+    }
+
+    /** Whether a broker would start with edits, or with another release. */
+    private static boolean startsDifferently(UpgradeSurvey survey, int node, BrokerSettings broker) {
+        return Optional.ofNullable(survey.nextStarts().get(node))
+                .flatMap(Observed::value)
+                .filter(next -> !PendingEdits.between(
+                                        PendingEdits.loaded(broker, PendingEdits.KEYS), next, ConfigChange.NONE)
+                                .isEmpty()
+                        || !next.release()
+                                .equals(Optional.ofNullable(survey.statuses().get(node))
+                                        .flatMap(NodeStatus::version)))
+                .isPresent();
     }
 
     /** Whether a dynamic value hides a value of the files that matters at a broker's start. */
@@ -218,6 +247,9 @@ public final class UpgradeObserver {
                                 .map(BrokerSettings::new)
                                 .anyMatch(broker -> ThreadCounts.KEYS.stream().anyMatch(broker::isDynamic));
         if (mayLoseDefaults
+                || settings.entrySet().stream()
+                        .anyMatch(broker ->
+                                startsDifferently(survey, broker.getKey(), new BrokerSettings(broker.getValue())))
                 || Changes.keys(Changes.qualified(request)).stream()
                         .anyMatch(key -> InheritedConfigs.topicKey(Changes.unqualified(key))
                                 .isPresent())) {

@@ -44,7 +44,11 @@ final class ConfigChecks {
     private final Map<Integer, ConfigChange> changes;
     private final RestartedSettings restarted;
 
-    ConfigChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings restarted) {
+    /** The same with the pending edits. What only they break is a warning. */
+    private final RestartedSettings edited;
+
+    ConfigChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings restarted, RestartedSettings edited) {
+        this.edited = edited;
         this.survey = survey;
         this.request = request;
         this.restarted = restarted;
@@ -100,16 +104,24 @@ final class ConfigChecks {
                 .forEach(problem -> breaking.add(MUST + "node " + node + ": " + problem.message())));
         new ListenerChecks(survey.state(), changes).found().forEach(text -> breaking.add(MUST + text));
         malformedThrottles().forEach(text -> breaking.add(MUST + text));
-        EffectChecks effects = new EffectChecks(survey, request, restarted);
-        effects.breaking().forEach(text -> breaking.add(MUST + text));
-        SettingRisks risks = new SettingRisks(survey, restarted);
-        risks.check(findings);
-        Stream.concat(effects.warnings().stream(), risks.warnings().stream())
+        List<String> refused = new EffectChecks(survey, request, restarted).breaking();
+        refused.forEach(text -> breaking.add(MUST + text));
+        EffectChecks effects = new EffectChecks(survey, request, edited);
+        Stream.of(effects.breaking(), effects.warnings(), new SettingRisks(survey, edited).warnings())
+                .flatMap(List::stream)
+                .filter(text -> !refused.contains(text))
                 .forEach(text -> warnings.add(SHOULD + text));
         request.target().map(KafkaVersion::line).or(survey::oldestRelease).ifPresent(to -> {
             ReleaseLine from = survey.oldestRelease().orElse(to);
-            SettingChecks settings = new SettingChecks(survey, restarted, from, to);
-            settings.found(SettingChecks.Kind.BREAKS).forEach(text -> breaking.add(MUST + text));
+            SettingChecks settings = new SettingChecks(survey, edited, from, to);
+            List<String> requested = (edited.edits().isEmpty()
+                            ? settings
+                            : new SettingChecks(survey, restarted, from, to))
+                    .found(SettingChecks.Kind.BREAKS);
+            requested.forEach(text -> breaking.add(MUST + text));
+            settings.found(SettingChecks.Kind.BREAKS).stream()
+                    .filter(text -> !requested.contains(text))
+                    .forEach(text -> warnings.add(SHOULD + text));
             settings.found(SettingChecks.Kind.DIFFERS).forEach(text -> warnings.add(SHOULD + text));
             if (!from.equals(to)) {
                 uncheckedControllers().ifPresent(text -> warnings.add(SHOULD + text));

@@ -111,14 +111,14 @@ final class EffectChecks {
                                 + ", so make sure that the disks there have room");
     }
 
-    private static List<String> sentences(Map<String, Set<Integer>> remarks) {
+    static List<String> sentences(Map<String, Set<Integer>> remarks) {
         return remarks.entrySet().stream()
                 .map(remark -> (remark.getValue().size() == 1 ? "" : "each of ") + Text.named("node", remark.getValue())
                         + " " + remark.getKey())
                 .toList();
     }
 
-    private static void add(Map<String, Set<Integer>> remarks, int node, String text) {
+    static void add(Map<String, Set<Integer>> remarks, int node, String text) {
         remarks.computeIfAbsent(text, any -> new TreeSet<>()).add(node);
     }
 

@@ -75,7 +75,8 @@ final class Overrides {
                     TRAFFIC,
                     ASSUMPTIONS,
                     DATA_LOSS,
-                    CLIENT_BREAK -> Optional.empty();
+                    CLIENT_BREAK,
+                    NEXT_START -> Optional.empty();
         };
     }
 

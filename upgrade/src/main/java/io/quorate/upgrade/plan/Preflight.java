@@ -37,7 +37,10 @@ public final class Preflight {
         new MigrationCheck(survey, request.target()).check(findings);
         RestartedSettings settings = new RestartedSettings(survey, request);
         new PartitionChecks(survey, request, settings).check(findings);
-        new ConfigChecks(survey, request, settings).check(findings, finalization);
+        RestartedSettings edited =
+                survey.nextStarts().isEmpty() ? settings : RestartedSettings.withPendingEdits(survey, request);
+        new ConfigChecks(survey, request, settings, edited).check(findings, finalization);
+        new NextStartChecks(survey, request, edited).check(findings, settings, table);
         if (!survey.changeObstacles().isEmpty()) {
             findings.impossible(PreflightCheck.CONFIGS, survey.changeObstacles(), "");
         }

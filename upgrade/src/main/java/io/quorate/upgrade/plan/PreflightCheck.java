@@ -64,15 +64,21 @@ public enum PreflightCheck {
      */
     HOSTS,
     /**
-     * The new settings do not cause brokers to delete existing records or to lose replicas. This check is reported only if it fails.
-     * Override it to accept the loss.
+     * The restarts delete no existing records and lose no replicas, whether through requested settings, pending edits or storage that is
+     * not persistent. This check is reported only if it finds a loss. Override it to accept the loss.
      */
     DATA_LOSS,
     /**
      * The new settings do not make brokers reject clients. Only plans that an earlier Quorate release saved contain this check; new plans
      * report the problem as a warning under {@link #CONFIGS}. Overriding this check is still accepted, but new plans do not need it.
      */
-    CLIENT_BREAK;
+    CLIENT_BREAK,
+    /**
+     * The nodes would start with the static configuration, the release and the data that they have now. This check is reported only if
+     * something differs or could not be read. It blocks the plan only if a node's next release cannot read the metadata; a loss of records
+     * is reported under {@link #DATA_LOSS}.
+     */
+    NEXT_START;
 
     /** {@return the id of the check as used in overrides and reports, for example {@code unclean-election}} */
     public String id() {

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.cluster.Observed;
 import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.RetentionReset;
 import io.quorate.internal.ThreadCounts;
 import io.quorate.internal.config.InheritedChange;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.NextStart;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.PinRules;
 import io.quorate.upgrade.plan.internal.StartHazards;
@@ -45,10 +49,24 @@ final class RestartedSettings {
     private final List<PinChange> pins;
     private final Set<String> startBugs = new TreeSet<>();
 
+    private final Map<Integer, NextStart> nextStarts = new TreeMap<>();
+    private final Map<Integer, ConfigChange> edits = new TreeMap<>();
+
+    /** Of the request alone. */
     RestartedSettings(UpgradeSurvey survey, UpgradeRequest request) {
+        this(survey, request, Map.of());
+    }
+
+    /** As if the request also had the edits that wait in the nodes' files, except that those move no pin. */
+    static RestartedSettings withPendingEdits(UpgradeSurvey survey, UpgradeRequest request) {
+        return new RestartedSettings(survey, request, survey.nextStarts());
+    }
+
+    private RestartedSettings(
+            UpgradeSurvey survey, UpgradeRequest request, Map<Integer, Observed<NextStart>> reported) {
         this.roles = ClusterNodes.of(survey, request.controllers()).roles();
         roles.forEach((node, role) -> changes.put(node, Changes.of(request, node, role)));
-        Set<String> keys = new TreeSet<>();
+
         Set<Integer> ids =
                 new TreeSet<>(survey.state().brokerConfigs().orElse(Map.of()).keySet());
         roles.keySet().stream()
@@ -65,11 +83,18 @@ final class RestartedSettings {
                     .orElseGet(() -> new BrokerSettings(Map.of()));
             ConfigChange change = changes.getOrDefault(node, request.change());
             brokers.put(node, new Broker(before, Changes.applied(change, before)));
-            Changes.keys(change).stream().filter(key -> isJudgeable(node, key)).forEach(keys::add);
         }
         Map<Integer, BrokerSettings> withSynonyms = new TreeMap<>();
         survey.brokerSettings().forEach((node, values) -> withSynonyms.put(node, new BrokerSettings(values)));
         this.pins = pinRules().find(withSynonyms);
+        reported.forEach((node, next) -> next.value()
+                .filter(any -> isStoppedByRun(survey, request, node))
+                .ifPresent(known -> nextStarts.put(node, known)));
+        withSynonyms.forEach(this::addEdits);
+        Set<String> keys = new TreeSet<>();
+        ids.forEach(node -> Changes.keys(changes.getOrDefault(node, request.change())).stream()
+                .filter(key -> isJudgeable(node, key))
+                .forEach(keys::add));
         brokers.replaceAll((node, broker) ->
                 broker.isRead() ? new Broker(broker.before(), withPins(node, broker.after(), pin -> true)) : broker);
         // A broker that is down is taken to be like the others.
@@ -82,9 +107,8 @@ final class RestartedSettings {
                     : broker.after();
             if ((broker.isRead() || !anyRead) && (!change(node).isEmpty() || !started.equals(broker.before()))) {
                 defaults.put(node, InheritedChange.Defaults.of(broker.before(), started));
-                back.put(
-                        node,
-                        InheritedChange.Defaults.of(started, withPins(node, broker.before(), PinChange::isRaise)));
+                BrokerSettings restored = Changes.applied(edits.getOrDefault(node, ConfigChange.NONE), broker.before());
+                back.put(node, InheritedChange.Defaults.of(started, withPins(node, restored, PinChange::isRaise)));
             }
         });
         Set<String> topicKeys = new TreeSet<>(InheritedChange.topicKeys(keys));
@@ -101,6 +125,39 @@ final class RestartedSettings {
                         .map(value -> value.value().strip())
                         .filter(text -> text.matches("\\d{1,9}"))
                         .ifPresent(text -> minIsr.merge(change.topic().name(), Integer.valueOf(text), Math::max)));
+    }
+
+    /** A run does not stop a node that is down, nor a KRaft node that has the target and gets no settings. */
+    private boolean isStoppedByRun(UpgradeSurvey survey, UpgradeRequest request, int node) {
+        NodeRole role = roles.get(node);
+        boolean isSkipped = survey.era() == Era.KRAFT
+                && request.target().isPresent()
+                && change(node).isEmpty()
+                && request.target()
+                        .equals(Optional.ofNullable(survey.statuses().get(node)).flatMap(NodeStatus::version));
+        return role != null && Changes.restarts(request, node, role) && !isSkipped && !survey.isStopped(node);
+    }
+
+    private void addEdits(int node, BrokerSettings running) {
+        NextStart next = nextStarts.get(node);
+        ConfigChange edit = next == null
+                ? ConfigChange.NONE
+                : PendingEdits.between(PendingEdits.loaded(running, PendingEdits.KEYS), next, change(node));
+        if (!edit.isEmpty()) {
+            edits.put(node, edit);
+            changes.merge(node, edit, Changes::merge);
+            brokers.put(node, new Broker(running, Changes.applied(change(node), running)));
+        }
+    }
+
+    /** Of the nodes that the run stops, as far as they were read. */
+    Map<Integer, NextStart> nextStarts() {
+        return nextStarts;
+    }
+
+    /** The pending edits of the brokers that have any. They are part of {@link #changes()}. */
+    Map<Integer, ConfigChange> edits() {
+        return edits;
     }
 
     PinRules pinRules() {
@@ -124,12 +181,13 @@ final class RestartedSettings {
         boolean resetsNow = running.flatMap(DetectedVersion::exact)
                 .map(StartHazards::resetsRetention)
                 .orElseGet(() -> RetentionReset.mayAffect(broker.before()));
-        boolean resets = request.target().map(StartHazards::resetsRetention).orElse(resetsNow);
+        Optional<KafkaVersion> next = request.target()
+                .or(() -> Optional.ofNullable(nextStarts.get(node)).flatMap(NextStart::release));
+        boolean resets = next.map(StartHazards::resetsRetention).orElse(resetsNow);
         if (resets) {
             lostTimes.put(node, RetentionReset.lost(broker.after()));
         }
-        Optional<ReleaseLine> line =
-                request.target().map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
+        Optional<ReleaseLine> line = next.map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
         if (line.flatMap(release -> StartHazards.certainRejection(broker.after(), release))
                 .isPresent()) {
             startBugs.add(ThreadCounts.BUG);

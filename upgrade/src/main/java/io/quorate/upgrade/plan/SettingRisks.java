@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import static io.quorate.upgrade.plan.PreflightFinding.TOPICS;
 
 import io.quorate.cluster.Claim;
 import io.quorate.cluster.ClusterState;
@@ -63,27 +62,16 @@ final class SettingRisks {
         });
     }
 
-    /** The topics that a finding of {@link #check} names. */
+    /** The topics that a finding of {@code DATA_LOSS} names. */
     static Set<String> topics(PreflightFinding finding) {
         Set<String> topics = new TreeSet<>();
         finding.saw().forEach(line -> topics.addAll(PreflightFinding.topicsIn(line)));
         return topics;
     }
 
-    /** Adds a finding only where there is a victim, so that other plans can still be read by earlier releases. */
-    void check(Findings findings) {
-        List<String> saw = new ArrayList<>();
-        losses.forEach((text, topics) -> saw.add(text + TOPICS + String.join(", ", topics)));
-        if (!saw.isEmpty()) {
-            findings.failed(
-                    PreflightCheck.DATA_LOSS,
-                    saw,
-                    (settings.startBugs().isEmpty()
-                                    ? "Keep the old value"
-                                    : "Follow the advice of the configs check on " + Text.and(settings.startBugs()))
-                            + ", or first protect these topics with their own config or by moving their replicas."
-                            + " To accept this, add override(PreflightCheck.DATA_LOSS, reason) to the request.");
-        }
+    /** The topics of each sentence that needs consent. */
+    Map<String, Set<String>> losses() {
+        return losses;
     }
 
     List<String> warnings() {

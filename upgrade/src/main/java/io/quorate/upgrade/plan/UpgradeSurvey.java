@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.InterBrokerProtocol;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.lifecycle.HostLimits;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -47,6 +48,7 @@ public final class UpgradeSurvey {
     private final Observed<Set<Integer>> migratingControllers;
     private final Observed<Set<Integer>> registeredControllers;
     private final List<String> changeObstacles;
+    private final Map<Integer, Observed<NextStart>> nextStarts;
     private final Map<Integer, Map<String, List<ConfigValue>>> brokerSettings;
     private final Observed<Map<String, Instant>> oldestRecords;
 
@@ -70,6 +72,7 @@ public final class UpgradeSurvey {
         this.migratingControllers = builder.migratingControllers.map(UpgradeSurvey::inOrder);
         this.registeredControllers = builder.registeredControllers.map(UpgradeSurvey::inOrder);
         this.changeObstacles = List.copyOf(builder.changeObstacles);
+        this.nextStarts = Map.copyOf(builder.nextStarts);
         this.brokerSettings = copy(builder.brokerSettings, settings -> copy(settings, List::copyOf));
         this.oldestRecords = builder.oldestRecords.map(Map::copyOf);
     }
@@ -199,9 +202,19 @@ public final class UpgradeSurvey {
         return changeObstacles;
     }
 
+    /** {@return what each node would start with, by node id; empty if the survey was made without a lifecycle or without a request} */
+    public Map<Integer, Observed<NextStart>> nextStarts() {
+        return nextStarts;
+    }
+
+    boolean isStopped(int nodeId) {
+        NodeStatus status = statuses.get(nodeId);
+        return status != null && status.isStopped();
+    }
+
     /**
      * {@return the brokers' config values, by broker id and config key} Each list has the value from every config source, with the highest
-     * precedence first. Quorate reads the values only if the upgrade request changes settings.
+     * precedence first. Quorate reads the values only if there are settings to compare.
      */
     public Map<Integer, Map<String, List<ConfigValue>>> brokerSettings() {
         return brokerSettings;
@@ -227,6 +240,7 @@ public final class UpgradeSurvey {
                 .traffic(traffic)
                 .topicsAheadOfTheClock(topicsAheadOfTheClock)
                 .changeObstacles(changeObstacles)
+                .nextStarts(nextStarts)
                 .brokerSettings(brokerSettings)
                 .oldestRecords(oldestRecords)
                 .registeredControllers(registeredControllers)
@@ -254,6 +268,7 @@ public final class UpgradeSurvey {
         private Observed<Set<Integer>> migratingControllers = notAsked("migration of the controllers");
         private Observed<Set<Integer>> registeredControllers = notAsked("registered controllers");
         private List<String> changeObstacles = List.of();
+        private Map<Integer, Observed<NextStart>> nextStarts = Map.of();
         private Map<Integer, Map<String, List<ConfigValue>>> brokerSettings = Map.of();
         private Observed<Map<String, Instant>> oldestRecords = notAsked("oldest records");
 
@@ -431,6 +446,17 @@ public final class UpgradeSurvey {
          */
         public Builder changeObstacles(List<String> value) {
             this.changeObstacles = value;
+            return this;
+        }
+
+        /**
+         * Sets what each node would start with. If not set, the plan judges only the request, and the run checks each node before its stop.
+         *
+         * @param byNode the next start by node id
+         * @return this builder
+         */
+        public Builder nextStarts(Map<Integer, Observed<NextStart>> byNode) {
+            this.nextStarts = byNode;
             return this;
         }
 

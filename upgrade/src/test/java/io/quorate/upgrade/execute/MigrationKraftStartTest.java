@@ -66,4 +66,17 @@ class MigrationKraftStartTest {
         assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK).describe())
                 .contains("does not use the dynamic");
     }
+
+    @Test
+    void aPendingEditThatDeletesRecordsStopsTheMigrationBeforeItsBroker() {
+        MigrationPlan plan = planWithoutConsent();
+        cluster.node(3).loaded.put("log.retention.hours", "720");
+        cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(10)));
+
+        assertThat(operator.run(plan, Mode.ROLL, Outcome.BLOCKED).describe())
+                .contains("Node 3 was not stopped", "Topics: t0");
+
+        cluster.node(3).files.put("log.retention.hours", "720");
+        operator.run(plan, Mode.ROLL, Outcome.ROLLED);
+    }
 }

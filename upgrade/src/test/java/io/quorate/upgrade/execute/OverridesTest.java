@@ -164,6 +164,8 @@ class OverridesTest {
                 PreflightCheck.ASSUMPTIONS);
         // They depend on the request's settings: SettingRisksTest and RestartSettingsIT override them.
         checks.addAll(List.of(PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK));
+        // It has no override, as PendingEditsTest shows.
+        checks.add(PreflightCheck.NEXT_START);
         cases().forEach(one -> checks.add(one.check()));
         assertThat(checks).containsExactlyInAnyOrder(PreflightCheck.values());
     }

@@ -8,6 +8,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.FenceGuard;
 import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.lifecycle.SwapOrder;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
@@ -51,6 +53,10 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     IntFunction<Optional<Double>> brokerState = nodeId -> Optional.empty();
     IntFunction<List<String>> log = nodeId -> List.of();
     boolean keepsSettings = true;
+    boolean readsFiles = true;
+
+    /** The directories that a restart discards. */
+    final Set<String> ephemeral = new TreeSet<>();
 
     /** Whether all nodes start from the same settings, like the pods of a StatefulSet. */
     boolean sharesSettings;
@@ -144,6 +150,21 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         return sharesSettings && Set.copyOf(changes.values()).size() > 1
                 ? List.of("the nodes share their settings")
                 : List.of();
+    }
+
+    @Override
+    public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
+        if (!readsFiles || unreachable.contains(nodeId)) {
+            return BrokerLifecycle.super.nextStart(nodeId, keys);
+        }
+        SimulatedNode node = cluster.node(nodeId);
+        NextStart.Builder next = NextStart.builder().release(node.installed);
+        Map<String, String> values = new TreeMap<>(node.files);
+        values.putAll(node.overrides);
+        values.keySet().retainAll(keys);
+        values.forEach(next::setting);
+        ephemeral.forEach(next::ephemeral);
+        return Observed.present(next.build());
     }
 
     private void share(int nodeId) {

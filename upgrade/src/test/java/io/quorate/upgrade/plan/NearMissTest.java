@@ -133,6 +133,7 @@ class NearMissTest {
     void leavesNoCheckOut() {
         Set<PreflightCheck> checked =
                 EnumSet.of(PreflightCheck.ASSUMPTIONS, PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK);
+        checked.add(PreflightCheck.NEXT_START); // in PendingEditsTest
         cases().forEach(one -> checked.add(one.check()));
         assertThat(checked).containsExactlyInAnyOrder(PreflightCheck.values());
     }

@@ -40,6 +40,11 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
+    public ClusterState observeAll() {
+        return brokers.observeAll().toBuilder().quorum(quorum.get()).build();
+    }
+
+    @Override
     public ClusterState observeReplicas() {
         return brokers.observeReplicas().toBuilder().quorum(quorum.get()).build();
     }

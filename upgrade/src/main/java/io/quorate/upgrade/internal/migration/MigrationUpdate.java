@@ -80,6 +80,17 @@ final class MigrationUpdate implements NodeUpdate {
     }
 
     @Override
+    public ConfigChange ownChange(RunContext context, int nodeId, Roll roll) {
+        if (!context.plan().brokerIds().contains(nodeId)) {
+            return ConfigChange.NONE;
+        }
+        MigrationSettings settings = scope.plan().settings();
+        return roll.purpose() == Roll.Purpose.KRAFT_MODE || roll.purpose() == Roll.Purpose.BACK_TO_MIGRATION_MODE
+                ? settings.intoKraft(nodeId)
+                : settings.intoMigration(nodeId, scope.plan().protocol());
+    }
+
+    @Override
     public boolean givesSettings(RunContext context, int nodeId, Roll roll) {
         return !restores(roll);
     }

@@ -12,12 +12,14 @@ import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 
@@ -131,6 +133,7 @@ public record PreviousSettings(RunContext context, int nodeId) {
         boolean mayBeResolved = recorded().containsKey(RESOLVED);
         if (copy != null && !(byKey && !mayBeResolved && fitsEveryNode())) {
             if (context.lifecycle().restoreSettings(fence, nodeId, copy)) {
+                overwritePendingEdits(fence);
                 if (byKey && mayBeResolved) {
                     context.tracker()
                             .warn("Node " + nodeId + " uses config providers, so its whole configuration from before"
@@ -158,6 +161,36 @@ public record PreviousSettings(RunContext context, int nodeId) {
                             + " them. If one referred to a config provider, restore that reference yourself.");
         }
         obstacle().ifPresent(context.tracker()::warn);
+    }
+
+    /** The copy can hold an edit that the run's change replaced, and that was therefore never judged. */
+    private void overwritePendingEdits(Fence fence) {
+        ConfigChange previous = known();
+        Set<String> keys = Changes.keys(previous);
+        keys.retainAll(PendingEdits.KEYS);
+        if (keys.isEmpty()) {
+            return;
+        }
+        Map<String, Optional<String>> loaded = new TreeMap<>();
+        keys.forEach(key -> loaded.put(key, Optional.ofNullable(previous.set().get(key))));
+        Set<String> edited = context.lifecycle()
+                .nextStart(nodeId, keys)
+                .value()
+                .map(next -> Changes.keys(PendingEdits.between(loaded, next, ConfigChange.NONE)))
+                .orElse(Set.of());
+        if (!edited.isEmpty()) {
+            Map<String, String> set = new TreeMap<>(previous.set());
+            set.keySet().retainAll(edited);
+            context.lifecycle()
+                    .applyConfig(
+                            fence,
+                            nodeId,
+                            ConfigChange.of(
+                                    set,
+                                    edited.stream()
+                                            .filter(previous.unset()::contains)
+                                            .collect(Collectors.toSet())));
+        }
     }
 
     /** Pods may have reported different values for one variable of their template. Only the copy has the reference that gave them those. */

@@ -12,6 +12,7 @@ import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.List;
@@ -35,6 +36,13 @@ public final class ReleaseUpdate implements NodeUpdate {
             new PreviousSettings(context, nodeId)
                     .record(plan.change(nodeId).isEmpty() ? ConfigChange.NONE : plan.change(roll, nodeId));
         }
+    }
+
+    @Override
+    public ConfigChange ownChange(RunContext context, int nodeId, Roll roll) {
+        return restores(roll)
+                ? Changes.merge(context.plan().change(nodeId), new PreviousSettings(context, nodeId).known())
+                : context.plan().change(roll, nodeId);
     }
 
     @Override

@@ -3,15 +3,22 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.internal.MetadataSupport;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
+import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
+import io.quorate.upgrade.version.ReleaseTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The proof that every node, also every controller, runs the target: asked of the node and of who started it. */
 final class VersionCheck {
@@ -34,6 +41,32 @@ final class VersionCheck {
             reasons.addAll(against);
             reasons.add("Start a plan for the target release to upgrade these nodes, then finalize again. If a node"
                     + " that this run upgraded cannot report its release, override PreflightCheck.VERSIONS.");
+            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+        }
+        requireNextReleases();
+    }
+
+    /** A node runs the target only until its next start, if its template or symlink has been changed since. */
+    private void requireNextReleases() {
+        UpgradePlan plan = context.plan();
+        Map<String, Integer> levels = new TreeMap<>();
+        plan.finalization().forEach(step -> levels.merge(step.feature(), step.toLevel(), Math::max));
+        List<String> reasons = new ArrayList<>();
+        for (int node : plan.nodeIds()) {
+            Optional<KafkaVersion> other = context.lifecycle()
+                    .nextStart(node, PendingEdits.KEYS)
+                    .value()
+                    .flatMap(NextStart::release)
+                    .filter(next -> !plan.request().target().equals(Optional.of(next)));
+            other.flatMap(next -> plan.era() == Era.KRAFT
+                            ? MetadataSupport.kraftObstacle(next, levels, ReleaseTable.builtIn())
+                            : MetadataSupport.zooKeeperObstacle(
+                                    next, plan.request().target().map(KafkaVersion::line)))
+                    .ifPresent(why -> reasons.add(
+                            "Node " + node + " would start with " + other.orElseThrow() + ", which " + why + "."));
+        }
+        if (!reasons.isEmpty()) {
+            reasons.add("The finalization was stopped. " + MetadataSupport.REMEDY + " Then finalize again.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }

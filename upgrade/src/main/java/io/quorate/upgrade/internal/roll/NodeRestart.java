@@ -201,6 +201,7 @@ final class NodeRestart {
         // A resumed restart has not been through intend() with this plan.
         context.update().prepare(context, nodeId, roll);
         context.journal().intend(Action.SWAP, key, Map.of());
+        new NextStartCheck(context, roll).keepRelease(nodeId);
         context.update().apply(context, nodeId, roll);
         context.journal().done(Action.SWAP, key, Map.of());
     }

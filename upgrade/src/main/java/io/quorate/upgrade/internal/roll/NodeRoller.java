@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ol>
  *   <li>{@link PreStopCheck}: several polls agree that the nodes may stop, the other nodes show {@link SignsOfLife}, and no topic is hidden.
- *   <li>The run claims the nodes, the journal records which processes will be stopped, and a last poll confirms the decision.
+ *   <li>The run claims the nodes, they pass the {@link NextStartCheck}, the journal records which processes will be stopped, and a last poll confirms the decision.
  *   <li>{@link NodeRestart}: stop, {@link PostStopCheck}, install and configure, start.
  *   <li>{@link NodeReadiness}: the new process is alive and in every ISR. If it cannot run, {@link NodeRevert} restores the node. It must report the new settings, and pass the {@link ClusterDefaultsCheck}.
  *   <li>{@link PreferredLeaderElection}: the nodes lead their partitions again.
@@ -99,6 +99,7 @@ public final class NodeRoller {
     /** Returns false if the last poll forbids the stop. */
     private boolean restart(Wave wave, Soak soak, HeldClaim claim) {
         wave.steps().forEach(step -> context.tracker().node(step.nodeId(), NodeStage.SELECTED, ""));
+        wave.steps().forEach(new NextStartCheck(context, roll)::beforeStop);
         wave.steps().forEach(new ClusterDefaultsCheck(context, roll)::beforeStop);
         wave.steps().forEach(step -> new NodeRestart(context, roll, step.nodeId()).intend());
         PreStopCheck.LastPoll last = preStop.check(wave.nodeIds());
@@ -153,6 +154,7 @@ public final class NodeRoller {
             NodeReadiness readiness = new NodeReadiness(context, roll, verifier.outOfSyncBefore(), polls);
             ClusterState state = readiness.await(steps);
             ProcessWatch watch = new ProcessWatch(context, steps, readiness.statuses());
+            steps.forEach(new NextStartCheck(context, roll)::afterStart);
             steps.forEach(this::requireSettings);
             steps.forEach(new ClusterDefaultsCheck(context, roll)::afterStart);
             ready = context.time().now();

@@ -7,6 +7,7 @@ import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,6 +23,12 @@ record RestartHistory(RunContext context, Roll roll) {
     /** Nodes whose restart was interrupted go first: while one of them is not back, no other node can be stopped. */
     Roll interruptedFirst() {
         Set<Integer> interrupted = context.journal().interrupted();
+        if (PendingEdits.areFoundIn(context.plan().preflight())) {
+            // The refusal to stop one node must not keep another down.
+            NodeRoller.ids(roll.steps()).stream()
+                    .filter(node -> context.status(node).isStopped())
+                    .forEach(interrupted::add);
+        }
         boolean hasOwnOrder = !Set.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART, Roll.Purpose.BACK)
                 .contains(roll.purpose());
         return hasOwnOrder

@@ -31,6 +31,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -120,6 +121,13 @@ public final class AdminGateway implements ClusterGateway {
     }
 
     @Override
+    public ClusterState observeAll() {
+        return (assumeVisible ? observer().assumeAllTopicsVisible() : observer())
+                .build()
+                .observe();
+    }
+
+    @Override
     public UpgradeSurvey observeSurvey(UpgradeRequest request) {
         UpgradeObserver.Builder observer = UpgradeObserver.builder(quorate).lifecycle(lifecycle);
         request.target().ifPresent(observer::target);
@@ -128,18 +136,7 @@ public final class AdminGateway implements ClusterGateway {
 
     @Override
     public Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
-        return staticSettings(settings(brokerId), keys);
-    }
-
-    private static Map<String, Optional<String>> staticSettings(BrokerSettings settings, Set<String> keys) {
-        Map<String, Optional<String>> found = new HashMap<>();
-        for (String key : keys) {
-            Optional<ConfigValue> inFile = settings.at(ConfigValue.Source.STATIC_BROKER, key);
-            if (inFile.filter(ConfigValue::isHidden).isEmpty()) {
-                found.put(key, inFile.map(ConfigValue::value));
-            }
-        }
-        return found;
+        return PendingEdits.loaded(settings(brokerId), keys);
     }
 
     private BrokerSettings settings(int brokerId) {
@@ -153,7 +150,7 @@ public final class AdminGateway implements ClusterGateway {
         Map<String, String> previous = new TreeMap<>();
         survey.brokerSettings().forEach((broker, settings) -> {
             if (plan.request().restarts(broker)) {
-                staticSettings(new BrokerSettings(settings), Changes.keys(plan.change(broker)))
+                PendingEdits.loaded(new BrokerSettings(settings), Changes.keys(plan.change(broker)))
                         .forEach((key, value) -> previous.put(Changes.prefix(broker) + key, value.orElse("not set")));
             }
         });

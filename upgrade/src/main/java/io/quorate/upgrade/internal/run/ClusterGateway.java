@@ -50,6 +50,11 @@ public interface ClusterGateway {
     /** Reads the brokers, and checks whether topics are hidden. The other reads are too frequent for that, and assume that none is. */
     ClusterState observeVisibility();
 
+    /** Also reads the log dirs and the brokers' configs, and checks whether topics are hidden. */
+    default ClusterState observeAll() {
+        return observe();
+    }
+
     /** Reads everything that a plan is made from. */
     default UpgradeSurvey observeSurvey(UpgradeRequest request) {
         throw new UnsupportedOperationException("A migration has its own survey");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Roll;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,9 @@ public interface NodeUpdate {
     default List<String> differences(RunContext context, int nodeId, Roll roll) {
         return List.of();
     }
+
+    /** The settings that the roll writes or takes back. They replace pending edits of the same keys. */
+    ConfigChange ownChange(RunContext context, int nodeId, Roll roll);
 
     /** Whether the roll gives the node settings, and is not one that takes them back. */
     default boolean givesSettings(RunContext context, int nodeId, Roll roll) {

@@ -54,7 +54,11 @@ public final class RunJournal {
         /** The changes of pins that the run's plans include. */
         PINS,
         /** The dynamic configs, its own or the cluster's defaults, that a broker lacked before its restart. */
-        IGNORED_DEFAULTS
+        IGNORED_DEFAULTS,
+        /** The static values that a broker is expected to start with. Done once it was compared with them. */
+        EXPECTED_SETTINGS,
+        /** The running release of a node, which a rollback installs again because the node could not start with the installed one. */
+        KEEP_RELEASE
     }
 
     /** A value of RUN_BEGUN: the intent that precedes the run's first change. Without that intent the run blocks no other. */

@@ -3,8 +3,10 @@ package io.quorate.upgrade.migration.plan;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
+import io.quorate.cluster.Observed;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
@@ -78,12 +80,23 @@ final class MigrationPreflight {
                 .groups(survey.cluster().groups())
                 .hangingTransactions(survey.cluster().hangingTransactions())
                 .traffic(survey.cluster().traffic())
+                .brokerSettings(survey.cluster().brokerSettings())
+                .oldestRecords(survey.cluster().oldestRecords())
+                .nextStarts(nextStarts())
                 .build();
         Preflight.check(cluster, restart.build(), new UpgradePath.Unchanged(), List.of(), ReleaseTable.builtIn())
                 .findings()
                 .stream()
                 .filter(finding -> !OURS.contains(finding.check()))
                 .forEach(found::add);
+    }
+
+    /** Of the brokers that still use ZooKeeper. The run checks the other nodes if it stops them. */
+    private Map<Integer, Observed<NextStart>> nextStarts() {
+        Map<Integer, Observed<NextStart>> next = new TreeMap<>(survey.cluster().nextStarts());
+        next.keySet().retainAll(survey.cluster().brokerSettings().keySet());
+        next.keySet().removeAll(survey.signs().in(BrokerMode.KRAFT));
+        return next;
     }
 
     /** Only a broker that has yet to enter migration mode gets the request's settings. */

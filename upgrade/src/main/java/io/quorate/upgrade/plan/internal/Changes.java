@@ -76,8 +76,11 @@ public final class Changes {
                     + Text.count(skipped, "node that already runs ", "nodes that already run ")
                     + roll.version().orElseThrow();
         }
-        return plan.request().changesSettings()
-                ? text.replace(ConfigChange.NONE.describe(), "changes by role or node")
+        if (plan.request().changesSettings()) {
+            return text.replace(ConfigChange.NONE.describe(), "changes by role or node");
+        }
+        return PendingEdits.areFoundIn(plan.preflight())
+                ? text.replace(ConfigChange.NONE.describe(), "with what the next-start check names")
                 : text;
     }
 

@@ -34,6 +34,7 @@ public final class SafetyFacts {
                 approval.terms(List.of("risk UNCLEAN_ELECTION"));
             }
         }
-        return approval;
+        // The facts have only the request's values.
+        return PendingEdits.areFoundIn(preflight) ? approval.terms(Victims.causes(preflight)) : approval;
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan.internal;
 
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.PreflightReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class Victims {
 
     public static boolean areNamedBy(PreflightCheck check) {
         return switch (check) {
-            case DATA_LOSS, CLIENT_BREAK, CONFIGS, REDUNDANCY, UNCLEAN_ELECTION -> true;
+            case DATA_LOSS, CLIENT_BREAK, CONFIGS, NEXT_START, REDUNDANCY, UNCLEAN_ELECTION -> true;
             default -> false;
         };
     }
@@ -34,5 +35,19 @@ public final class Victims {
         topics.forEach(
                 (text, names) -> merged.add((names.size() > 1 ? "each of " : "") + Text.list(names, NAMED) + text));
         return merged;
+    }
+
+    /** What a line of {@code DATA_LOSS} says will happen, without its explanation and its topics. Tickets store these words. */
+    public static String cause(String line) {
+        return line.split(": |\\. Topics: ", 2)[0];
+    }
+
+    /** The causes of the losses that a plan shows. */
+    public static List<String> causes(PreflightReport report) {
+        return report.findings().stream()
+                .filter(finding -> finding.check() == PreflightCheck.DATA_LOSS)
+                .flatMap(finding -> finding.saw().stream())
+                .map(Victims::cause)
+                .toList();
     }
 }

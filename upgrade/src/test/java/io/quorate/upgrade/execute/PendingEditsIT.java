@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.fixture.OldRecords;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.internal.FileDeletion;
+import io.quorate.upgrade.Upgrades;
+import io.quorate.upgrade.journal.MemoryUpgradeJournal;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.testcluster.TestClusterLifecycle;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A configuration tool has dropped the retention of 30 days from the brokers' files. */
+class PendingEditsIT {
+
+    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final String HOURS = "log.retention.hours";
+
+    @Test
+    void oldRecordsSurviveWhetherOrNotTheLifecycleCanReadTheFiles() throws Exception {
+        var builder = TestCluster.builder().nodes(3).startTimeout(LIMIT);
+        OldRecords.BROKER_PROPERTIES.forEach(builder::property);
+        try (TestCluster cluster = builder.property("leader.imbalance.check.interval.seconds", "300")
+                        .start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            OldRecords records = OldRecords.on(cluster);
+            Upgrades reading = Upgrades.of(quorate, new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
+            UpgradeRequest restart =
+                    UpgradeRequest.restart().onlyNodes(Set.of(2)).build();
+            UpgradePlan earlier = reading.plan(restart);
+            assertThat(earlier.describe()).doesNotContain("next-start");
+
+            cluster.configure(2, Map.of(), Set.of(HOURS));
+            assertThat(reading.plan(restart).describe())
+                    .contains("data-loss FAILED", OldRecords.TOPIC, "remove " + HOURS);
+            assertThat(reading.start(earlier).await(LIMIT).describe()).contains("BLOCKED", "no node was stopped");
+
+            Upgrades blind =
+                    Upgrades.of(quorate, withoutFiles(new TestClusterLifecycle(cluster)), new MemoryUpgradeJournal());
+            UpgradePlan plan = blind.plan(restart);
+            assertThat(blind.start(plan).await(LIMIT).describe())
+                    .contains("BLOCKED", "Broker 2 started with", OldRecords.TOPIC);
+
+            // The result's remedy.
+            cluster.stop(2);
+            cluster.configure(2, Map.of(HOURS, "720"), Set.of());
+            for (int partition = 0; partition < 3; partition++) {
+                FileDeletion.delete(cluster.node(2).logDirs().get(0).resolve(OldRecords.TOPIC + "-" + partition));
+            }
+            blind.start(plan).await(LIMIT).requireSuccess();
+            records.assertKept();
+        }
+    }
+
+    private static BrokerLifecycle withoutFiles(BrokerLifecycle nodes) {
+        return (BrokerLifecycle) Proxy.newProxyInstance(
+                BrokerLifecycle.class.getClassLoader(),
+                new Class<?>[] {BrokerLifecycle.class},
+                (proxy, method, arguments) -> method.getName().equals("nextStart")
+                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                        : method.invoke(nodes, arguments));
+    }
+}
