@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -345,6 +346,30 @@ public final class CommandLifecycle implements BrokerLifecycle {
                 .findFirst()
                 .orElseGet(() -> new Gap(subject, Gap.Kind.UNSUPPORTED, "not reported by the status command"));
         return answer.value().flatMap(part).map(Observed::present).orElseGet(() -> Observed.unavailable(gap));
+    }
+
+    @Override
+    public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
+        String input = keys.stream().sorted().map(key -> line(nodeId, key)).collect(Collectors.joining());
+        Observed<NextStart> next = commands.read(
+                nodeId, Step.NEXT_START, input, printed -> new NodeAnswer(printed.lines()).nextStart(keys));
+        if (next.value().isPresent()) {
+            return next;
+        }
+        Gap gap = next.gaps().get(0);
+        return Observed.unavailable(new Gap(gap.subject(), gap.kind(), gap.cause() + nextStartRemedy(gap)));
+    }
+
+    private String nextStartRemedy(Gap gap) {
+        if (!commands.has(Step.NEXT_START)) {
+            return ": set one with CommandLifecycleBuilder.nextStart";
+        }
+        if (gap.kind() == Gap.Kind.UNSUPPORTED) {
+            return ": install quorate-node from the jar of quorate-upgrade";
+        }
+        return gap.cause().contains("sudo:") || gap.cause().contains("not allowed to execute")
+                ? ": allow the next-start command in sudoers"
+                : "";
     }
 
     @Override

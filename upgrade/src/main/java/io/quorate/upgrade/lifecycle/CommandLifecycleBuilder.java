@@ -182,6 +182,24 @@ public final class CommandLifecycleBuilder {
     }
 
     /**
+     * Sets the command that reports what the node would start with, such as {@code quorate-node next-start}. If not set, a plan cannot
+     * check pending edits. The command changes nothing. It reads one config key per line from standard input, and prints these lines:
+     * <ul>
+     * <li>{@code file.KEY=}: the value in the file, escaped as in a properties file.
+     * <li>{@code override.KEY=}: a value that replaces that of the file, not escaped.
+     * <li>{@code unreadable.KEY=}: the reason why the value is unknown. The key {@code *} stands for all keys.
+     * <li>{@code release=}: the release of the next start, if it is known.
+     * <li>{@code settings=listed}: confirms that the keys without a line are not set. Required unless all keys are unreadable.
+     * </ul>
+     *
+     * @param arguments program and arguments
+     * @return this builder
+     */
+    public CommandLifecycleBuilder nextStart(String... arguments) {
+        return set(Step.NEXT_START, arguments);
+    }
+
+    /**
      * Sets the command that prints JMX attributes. If not set, clients that are too old for Kafka 4.0 are not detected. Without this
      * command, Quorate also cannot use metrics to extend the startup timeout of a broker that is still recovering its logs.
      *

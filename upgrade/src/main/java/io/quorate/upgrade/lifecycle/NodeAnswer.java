@@ -4,15 +4,19 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.version.KafkaVersion;
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 
-/** What a status command printed: lines of {@code key=value}. Whatever it leaves open stays unknown. */
+/** What a status or next-start command printed: lines of {@code key=value}. Whatever it leaves open stays unknown. */
 final class NodeAnswer {
     private final Map<String, String> values = new HashMap<>();
     private final List<String> lines;
@@ -88,6 +92,34 @@ final class NodeAnswer {
         Gap next = new Gap("Java version of node " + nodeId, Gap.Kind.UNSUPPORTED, "its next start may use another");
         return number("java").map(Observed::present).or(() -> number("runningJava")
                 .map(now -> Observed.of(now, List.of(next))));
+    }
+
+    /** Rejects an incomplete answer, whose missing keys would count as removed. */
+    NextStart nextStart(Set<String> keys) {
+        if (text("unreadable.*").isEmpty() && !text("settings").equals(Optional.of("listed"))) {
+            throw new IllegalArgumentException("the command did not print settings=listed");
+        }
+        NextStart.Builder next = NextStart.builder();
+        text("release").map(KafkaVersion::of).ifPresent(next::release);
+        for (String key : keys) {
+            Optional.ofNullable(values.get("override." + key))
+                    .or(() -> Optional.ofNullable(values.get("file." + key)).map(NodeAnswer::unescaped))
+                    .ifPresent(value -> next.setting(key, value));
+            text("unreadable." + key)
+                    .or(() -> text("unreadable.*"))
+                    .ifPresent(why -> next.unreadable(Set.of(key), why));
+        }
+        return next.build();
+    }
+
+    private static String unescaped(String value) {
+        Properties entry = new Properties();
+        try {
+            entry.load(new StringReader("value=" + value));
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e);
+        }
+        return entry.getProperty("value", "");
     }
 
     private Optional<Integer> number(String key) {

@@ -153,6 +153,7 @@ public final class SshLifecycleBuilder {
                 .latestMetadataSnapshot(command("snapshot"))
                 .loggedErrors(command("errors"))
                 .serverLog(command("log"))
+                .nextStart(command("next-start"))
                 .metrics(command("metrics"));
         return (timeout == null ? builder : builder.timeout(timeout)).build();
     }

@@ -21,6 +21,7 @@ enum Step {
     JAVA(""),
     ERRORS(""),
     LOG(""),
+    NEXT_START(""),
     METRICS("");
 
     private static final Set<String> EVERYWHERE = Set.of("node", "host");
@@ -36,6 +37,6 @@ enum Step {
     }
 
     String describe() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

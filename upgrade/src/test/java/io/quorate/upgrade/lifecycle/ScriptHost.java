@@ -106,6 +106,7 @@ final class ScriptHost {
                 .format(command("format", "{clusterId}", owner))
                 .wipe(command("wipe", owner))
                 .serverLog(command("log"))
+                .nextStart(command("next-start"))
                 .metrics(command("metrics"))
                 .loggedErrors(command("errors"));
     }
