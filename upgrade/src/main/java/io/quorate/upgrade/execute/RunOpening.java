@@ -13,6 +13,7 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.secret.Digests;
 import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.json.UpgradePlanJson;
@@ -63,7 +64,8 @@ final class RunOpening {
         this.secrets = Changes.secrets(plan.request());
         this.key = journalKey(plan);
         this.isSamePlan = hasSameGoal()
-                && PlanKeys.isSameChange(key, Changes.qualified(plan.request()).set(), journal::begun);
+                && PlanKeys.isSameChange(
+                        key, Changes.qualified(plan.request()).set(), Digests.of(plan), journal::begun);
     }
 
     /** The text by which a journal recognizes a plan; {@code PlanKeys} reads it. */
@@ -170,7 +172,7 @@ final class RunOpening {
                             PlanKeys.PLAN,
                             key,
                             PlanKeys.SECRETS,
-                            secrets.digest(journal.runId()),
+                            Digests.of(plan).get(secrets, journal.runId()),
                             PlanKeys.SAVED,
                             saved()));
         }
@@ -351,7 +353,7 @@ final class RunOpening {
                     plan.rolls().stream().map(roll -> roll.purpose().name()).collect(Collectors.joining(",")));
         }
         if (!secrets.isEmpty()) {
-            values.put(PlanKeys.SECRETS, secrets.digest(runId));
+            values.put(PlanKeys.SECRETS, Digests.of(plan).get(secrets, runId));
         }
         Downgrade.roll(plan.rollbackBeforeFinalization())
                 .flatMap(Roll::version)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.upgrade.internal.secret.Digests;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.JournalSession;
@@ -95,6 +96,22 @@ class SecretsTest {
                 .rollBack(UpgradePlanJson.read(new ByteArrayInputStream(saved)))
                 .throwIfFailed();
         assertThat(simulation.cluster().node(1).loaded).isEmpty();
+    }
+
+    @Test
+    @Tag("sweep")
+    void areHashedOncePerPlanAndSalt() {
+        Secrets secrets = new Secrets(Map.of(KEY, VALUE));
+        String corrected = VALUE.replace(SECRET, "corrected");
+
+        String digest = Digests.of(plan).get(secrets, "run");
+
+        assertThat(digest).isEqualTo(secrets.digest("run"));
+        assertThat(Digests.of(plan).get(new Secrets(Map.of(KEY, VALUE)), "run")).isSameAs(digest);
+        assertThat(Digests.of(plan).get(secrets, "next run")).isNotEqualTo(digest);
+        assertThat(Digests.of(plan).get(new Secrets(Map.of()), "run")).isEmpty();
+        assertThat(Digests.of(simulation.restart(KEY, corrected)).get(new Secrets(Map.of(KEY, corrected)), "run"))
+                .isNotEqualTo(digest);
     }
 
     @Test

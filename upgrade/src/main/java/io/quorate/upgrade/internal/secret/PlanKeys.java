@@ -125,7 +125,8 @@ public final class PlanKeys {
      * journal decides which values are compared by their digest. After {@link #migrate}, it may have a digest of those that were hidden
      * first, a digest of the others, and the keys of the others.
      */
-    public static boolean isSameChange(String key, Map<String, String> settings, UnaryOperator<String> begun) {
+    public static boolean isSameChange(
+            String key, Map<String, String> settings, Digests digests, UnaryOperator<String> begun) {
         List<String> missing = new Secrets(settings).missing();
         Set<String> hidden = new TreeSet<>(new Secrets(values(begun.apply(PLAN))).missing());
         hidden.addAll(missing);
@@ -136,7 +137,7 @@ public final class PlanKeys {
         List<String> others = parts.stream().skip(2).toList();
         hidden.removeAll(others);
         Function<Collection<String>, String> digest =
-                keys -> new Secrets(settings, (name, value) -> keys.contains(name)).digest(begun.apply("runId"));
+                keys -> digests.get(new Secrets(settings, (name, value) -> keys.contains(name)), begun.apply("runId"));
         return !missing.isEmpty()
                 || (digest.apply(hidden).equals(parts.get(0))
                         && (others.isEmpty() || digest.apply(others).equals(parts.get(1))));
