@@ -16,13 +16,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.JaasContext;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientSecurityIT {
     @Test
     @KafkaTest(nodes = 1, security = SecurityKind.SASL_SCRAM_OVER_TLS)
-    @Tag("smoke")
     void logsInWithScramOverTls(TestCluster cluster) throws Exception {
         AppConfigurationEntry user = JaasContext.loadClientContext(cluster.clientConfig())
                 .configurationEntries()

@@ -205,7 +205,6 @@ class ReassignmentExecutorIT extends LiveReassignments {
     }
 
     @Test
-    @Tag("smoke")
     void putsTheThrottleBackThatSomebodyReverts() throws Exception {
         LivePlan target = create("reverted 1,2>1,4 2,1>2,4", Map.of());
         Numbers.fill(cluster().clientConfig(), "reverted", 2, 12);
