@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("sweep")
 class ReaderLimitsTest {
     private static final String DEEP = "{\"topics\": " + "[".repeat(20_000) + "]".repeat(20_000) + "}";
     private static final String PODS = """
@@ -87,7 +88,6 @@ class ReaderLimitsTest {
     }
 
     @Test
-    @Tag("sweep")
     void settingsThatMultiplyAreRefused() throws IOException {
         refused(
                 "a.properties",
@@ -117,7 +117,6 @@ class ReaderLimitsTest {
     }
 
     @Test
-    @Tag("sweep")
     void manifestsThatMultiplyAreNotClean() {
         String doubling = each(40, i -> "        - {name: V%d, value: $(V%d)$(V%d)}\n".formatted(i + 1, i, i));
         String chain = each(150, i -> "  s%d: {extends: s%d}\n".formatted(i, i + 1));

@@ -41,8 +41,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sweep")
 class EqualDeclarationsTest {
     /** Fields that are computed from other fields, or that only a plan sets. */
     private static final Set<String> DERIVED = Set.of(

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +158,7 @@ class OfflinePlanTest {
     }
 
     @Test
+    @Tag("sweep")
     void badFilesEndWithTwoAndSayWhereAndWhatIsExpected() throws Exception {
         refusedFile(before, "{\"version\":1", "invalid JSON");
         refusedFile(before, BEFORE.replace("[2,1]", "[2,2]"), "a-1 lists a broker twice");

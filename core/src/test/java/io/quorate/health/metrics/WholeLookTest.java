@@ -13,11 +13,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Registries read meter by meter, and a monitor looks whenever it wants. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Tag("sweep")
 class WholeLookTest {
     private final HealthSnapshot well =
             Faults.none().groups(Faults.group("billing", GroupStatus.OK, 1)).snapshot();

@@ -39,6 +39,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 import org.apache.kafka.clients.admin.Admin;
@@ -51,6 +52,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /** Quorate and plain {@code Admin} calls read the same random cluster over Kafka's protocol, and must agree. */
+@Tag("sweep")
 class RawAdminProperties implements AutoCloseable {
     private final WireCluster wire;
     private final Admin admin;

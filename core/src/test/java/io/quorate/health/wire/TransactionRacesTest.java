@@ -34,6 +34,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Orders of events that real brokers cannot be made to show on demand. */
@@ -89,6 +90,7 @@ class TransactionRacesTest {
     }
 
     @Test
+    @Tag("sweep")
     void oneWhoseCoordinatorIsOfflineDoesNotHangAlsoIfTheirTopicMayNotBeDescribed() {
         Set<Integer> offline = ConcurrentHashMap.newKeySet();
         wire.answerWith(

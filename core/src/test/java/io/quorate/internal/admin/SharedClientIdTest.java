@@ -27,11 +27,13 @@ import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Our clients beside an application's with the same id. The address is a socket of the test that never answers. */
+@Tag("sweep")
 class SharedClientIdTest {
     private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     private final ServerSocket silent;

@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 1 copies two replicas of 300 MB to another log dir, one after the other, while each gets 1.5 MB/s. */
+@Tag("sweep")
 class LogDirProgressTest {
     private static final long INFLOW = 1_500_000;
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What protects a copy that takes long, and how copies of several topics take turns. */
+@Tag("sweep")
 class LongCopyTest {
     private static final TopicPartition LARGE_0 = new TopicPartition("large", 0);
 

@@ -14,12 +14,14 @@ import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.TargetReplicas;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One timeout at any call changes no outcome; one denial at any call ends the run. */
 @CanIgnoreReturnValue
+@Tag("sweep")
 class OneFaultTest {
     enum Job {
         DECOMMISSION,

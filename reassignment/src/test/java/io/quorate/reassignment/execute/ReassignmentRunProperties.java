@@ -29,6 +29,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -39,6 +40,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * left in flight, no throttle stays, the journal is clean, and a run that was cancelled leaves the ordered originals. No partition loses a
  * rack that its plan keeps, and a run is incomplete only if another client or a long outage has caused that.
  */
+@Tag("sweep")
 class ReassignmentRunProperties {
     private static final ConfigResource BROKER_1 = new ConfigResource(ConfigResource.Type.BROKER, "1");
 

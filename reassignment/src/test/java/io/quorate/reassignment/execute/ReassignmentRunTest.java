@@ -254,6 +254,7 @@ class ReassignmentRunTest {
 
     @ParameterizedTest
     @EnumSource(Rules.class)
+    @Tag("sweep")
     void goesBackToTheOrderedOriginalsWheneverItIsCancelled(Rules rules) {
         int calls = callsOfARun(rules);
         for (int call = 2; call <= calls; call++) {

@@ -22,9 +22,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A run with a throttle of 10 MB/s is detached an hour before its window, and another process continues it. */
+@Tag("sweep")
 class ResumedRatesTest {
     private static final Instant OPENS = States.NOW.plusSeconds(3600);
 

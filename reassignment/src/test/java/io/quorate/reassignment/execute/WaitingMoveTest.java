@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a run reads while it waits for its copies, and what it must still notice. */
+@Tag("sweep")
 class WaitingMoveTest {
     private static final long MB = ControllerModel.MB;
 
@@ -27,7 +28,6 @@ class WaitingMoveTest {
 
     @ParameterizedTest
     @CsvSource({"10, 1000000, 10", "2000, 1000000, 2", "2000, 210000, 10"})
-    @Tag("sweep")
     void largeBrokersAreReadLessOftenUnlessSpaceIsShort(int partitions, long freeMegabytes, int expected) {
         cluster.topic("theirs", 1, Collections.nCopies(partitions, List.of(1, 3)))
                 .usable(freeMegabytes);

@@ -29,11 +29,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restarts and rollbacks on Kafka 3.8.0, with ten-day-old records and a pinned retention of 30 days. */
+@Tag("sweep")
 class DynamicDefaultsTest {
     private static final String HOURS = "log.retention.hours";
     private static final String PIN = "cluster/log.retention.ms";

@@ -17,11 +17,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * {@link OperatorProperties} for a migration from ZooKeeper: random calls, crashes, mistakes, outages and cluster activity.
  * {@link CheckedMigration} checks the invariants after each call, and {@link MigrationRemedies} must find a way out at the end.
  */
+@Tag("sweep")
 class MigrationProperties {
     @Property(tries = 160, shrinking = ShrinkingMode.OFF)
     void theInvariantsHoldAndThereIsAlwaysAWayOut(@ForAll long seed) {

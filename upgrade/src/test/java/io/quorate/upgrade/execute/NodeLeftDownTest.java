@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sweep")
 class NodeLeftDownTest {
     private final Simulation simulation = Simulation.small();
     private final SimulatedCluster cluster = simulation.cluster();
@@ -41,7 +42,6 @@ class NodeLeftDownTest {
     }
 
     @Test
-    @Tag("sweep")
     void everyNodeRunsWhereverTheJournalsDiskFills() {
         int failures = 0;
         for (int records = 2; records < 40; records++) {

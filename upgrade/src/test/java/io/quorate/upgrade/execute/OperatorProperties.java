@@ -17,12 +17,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * Random operator calls, crashes, mistakes and cluster activity. The invariants are checked after each call, against the simulated
  * nodes and not against what the run says; at the end, the documented remedies must lead to a healthy cluster and a free journal.
  */
 @CanIgnoreReturnValue
+@Tag("sweep")
 class OperatorProperties {
     @Property(tries = 300, shrinking = ShrinkingMode.OFF)
     void theInvariantsHoldAndThereIsAlwaysAWayOut(@ForAll long seed) {

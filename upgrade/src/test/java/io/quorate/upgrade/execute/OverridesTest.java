@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -123,6 +124,7 @@ class OverridesTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("sweep")
     void holdsThroughTheFinalizationOrIsRefusedInThePlan(Case one) {
         Simulation simulation = Simulation.small();
         SimulatedCluster cluster = simulation.cluster();

@@ -91,6 +91,7 @@ class ReadBackTest {
     }
 
     @Test
+    @Tag("sweep")
     void keysThatAreUnverifiedForOneReasonShareAWarning() {
         cluster.add(NodeRole.CONTROLLER, Optional.empty(), Simulation.OLD);
         ConfigChange change = new ConfigChange(
@@ -106,6 +107,7 @@ class ReadBackTest {
     }
 
     @Test
+    @Tag("sweep")
     void whatANodeDoesNotDiscloseIsAWarning() {
         cluster.add(NodeRole.CONTROLLER, Optional.empty(), Simulation.OLD);
 

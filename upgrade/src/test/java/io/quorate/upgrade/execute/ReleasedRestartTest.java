@@ -170,6 +170,7 @@ class ReleasedRestartTest {
     }
 
     @Test
+    @Tag("sweep")
     void aSavedPlanThatHidesMoreThanTheJournalRollsBackWithoutItsValues() throws IOException {
         simulation.start(UpgradePlanJson.read(savedPlan("bb4c173"), PLUGINS)).throwIfFailed();
 

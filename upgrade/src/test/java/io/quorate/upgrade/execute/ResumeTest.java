@@ -59,6 +59,7 @@ class ResumeTest {
     }
 
     @Test
+    @Tag("sweep")
     void aSecretIsInNeitherTheJournalNorTheFactsAndMustBeGivenAgain() {
         UpgradePlan plan = simulation.restart("ssl.key.password", "tiger-lily");
         kill(coordinator -> coordinator.start(plan), 40);
@@ -98,6 +99,7 @@ class ResumeTest {
     }
 
     @Test
+    @Tag("sweep")
     void withoutASecretAHalfUpdatedNodeStaysDownUntilTheRollback() {
         killAfter(simulation.restart("ssl.key.password", "tiger-lily"), UpgradeRecord.Kind.INTENT, "SWAP");
 
@@ -109,6 +111,7 @@ class ResumeTest {
     }
 
     @Test
+    @Tag("sweep")
     void anotherPlanWithoutItsSecretStartsNoNode() {
         killAfter(simulation.restart("ssl.key.password", "tiger-lily"), UpgradeRecord.Kind.RESULT, "STOP");
 

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RollingUpgradeTest {
@@ -205,6 +206,7 @@ class RollingUpgradeTest {
     }
 
     @Test
+    @Tag("sweep")
     void takesThirtyBrokersInThreeRacksInThreeRounds() {
         SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Weather.CALM);
         for (int i = 0; i < 30; i++) {

@@ -77,6 +77,7 @@ class SecretsTest {
     }
 
     @Test
+    @Tag("sweep")
     void aSavedPlanNeedsThemAgain() throws IOException {
         byte[] saved = json(plan).getBytes(StandardCharsets.UTF_8);
 

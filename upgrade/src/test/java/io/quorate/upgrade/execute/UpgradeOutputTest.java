@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -57,6 +58,7 @@ class UpgradeOutputTest {
     }
 
     @Test
+    @Tag("sweep")
     void restartWithASettingThatCannotBeReverted() {
         simulation.lifecycle().keepsSettings = false;
         simulation

@@ -69,6 +69,7 @@ class UpgradePlanJsonTest {
             "type" : "direct"        | "type" : "detour"            | path.type is not direct, bridge, forbidden or unchanged
             "clusterId" :            | "format" :                   | duplicate field format
             """)
+    @Tag("sweep")
     void namesThePlaceOfWhatIsWrong(String right, String wrong, String said) throws IOException {
         String text = write(PlanSamples.racked());
         assertThat(text).contains(right);
