@@ -343,6 +343,9 @@ public final class RollingUpgradeCoordinator {
          *   <li>A change of the inter-broker protocol or the message format, or a migration between ZooKeeper and KRaft: always 1 min.
          * </ul>
          *
+         * <p>If replication is secured or there is an authorizer, and nothing is written through the first broker, the run also waits 1.5 times
+         * {@code replica.lag.time.max.ms} to see that followers stay in its ISRs. A soak of zero turns that off.
+         *
          * @param value zero or a positive duration
          * @return this builder
          */

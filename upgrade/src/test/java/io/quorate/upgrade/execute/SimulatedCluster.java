@@ -88,6 +88,10 @@ final class SimulatedCluster implements ClusterGateway, Time {
     Supplier<TopicVisibility> visibility = TopicVisibility::complete;
     String clusterId = ID;
     LongSupplier bytesBehind = () -> 0;
+
+    /** Of every replica. */
+    LongSupplier logSize = () -> 0;
+
     ConfigValue.Source minIsrSource = ConfigValue.Source.DYNAMIC_TOPIC;
 
     /** Each broker's own min.insync.replicas, and the cluster-wide one as -1. */
@@ -359,6 +363,13 @@ final class SimulatedCluster implements ClusterGateway, Time {
     public void changePin(PinChange pin) {
         beforeConfigWrite.run();
         dynamic.put(pin.scope() + "/" + pin.key(), String.valueOf(pin.to()));
+    }
+
+    @Override
+    public Optional<Map<TopicPartition, Long>> logSizes(int brokerId) {
+        return Optional.of(partitions.stream()
+                .collect(Collectors.toMap(
+                        partition -> new TopicPartition(partition.topic, 0), partition -> logSize.getAsLong())));
     }
 
     @Override

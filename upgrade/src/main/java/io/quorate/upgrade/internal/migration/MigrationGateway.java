@@ -75,6 +75,11 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
+    public Optional<Map<TopicPartition, Long>> logSizes(int brokerId) {
+        return brokers.logSizes(brokerId);
+    }
+
+    @Override
     public OptionalLong bytesBehind(int brokerId, ClusterState state) {
         return brokers.bytesBehind(brokerId, state);
     }

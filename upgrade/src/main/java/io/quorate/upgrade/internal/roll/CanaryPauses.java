@@ -47,6 +47,14 @@ record CanaryPauses(RunContext context, Roll roll) {
         return new Soak(context, NodeRoller.ids(steps), length, before);
     }
 
+    /** Whether the run may wait for the ISRs to show a fault: after its first broker, unless the user wants no soak. */
+    boolean mayAwaitIsrs() {
+        return restarted(NodeRole.BROKER).isEmpty()
+                && restarted(NodeRole.COMBINED).isEmpty()
+                && fixedSoak().filter(Duration::isZero).isEmpty()
+                && !context.update().restores(roll);
+    }
+
     void awaitApprovals() {
         if (!needsApproval()) {
             return;

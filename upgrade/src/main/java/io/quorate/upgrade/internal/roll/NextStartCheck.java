@@ -213,11 +213,15 @@ record NextStartCheck(RunContext context, Roll roll) {
                 .orElse(Map.of());
     }
 
-    /** Empty for a broker that refuses this client or is out of the cluster, because its restart may be its repair. */
     private Map<String, Optional<String>> loaded(int node) {
+        return loaded(context, node, PendingEdits.KEYS);
+    }
+
+    /** Empty for a broker that refuses this client or is out of the cluster, because its restart may be its repair. */
+    static Map<String, Optional<String>> loaded(RunContext context, int node, Set<String> keys) {
         return new RequiredReads(context).read("the configs of broker " + node, () -> {
             try {
-                return Observed.present(context.gateway().staticSettings(node, PendingEdits.KEYS));
+                return Observed.present(context.gateway().staticSettings(node, keys));
             } catch (KafkaException e) {
                 return AdminErrors.isTransient(e) && context.gateway().answers(node, SignsOfLife.PROBE)
                         ? Observed.unavailable(AdminErrors.gap("configs of broker " + node, e))

@@ -19,11 +19,13 @@ import io.quorate.upgrade.state.NodeStage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -34,7 +36,7 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>The run claims the nodes, they pass the {@link NextStartCheck}, the journal records which processes will be stopped, and a last poll confirms the decision.
  *   <li>{@link NodeRestart}: stop, {@link PostStopCheck}, install and configure, start.
  *   <li>{@link NodeReadiness}: the new process is alive and in every ISR. If it cannot run, {@link NodeRevert} restores the node. It must report the new settings, and pass the {@link ClusterDefaultsCheck}.
- *   <li>{@link PreferredLeaderElection}: the nodes lead their partitions again.
+ *   <li>{@link PreferredLeaderElection}: the nodes lead their partitions again, and pass the {@link FollowerCheck}.
  *   <li>The cool-down, and the {@link Soak} for the first node of a role.
  *   <li>{@link Verifier}: committed offsets and the canary topic.
  *   <li>The journal records the restart as done, and the run waits for an approval if {@link CanaryPauses} requires one.
@@ -48,6 +50,9 @@ public final class NodeRoller {
     private final CanaryPauses pauses;
     private final Verifier verifier;
     private final String name;
+
+    /** The sizes of each broker's logs before its stop. */
+    private final Map<Integer, Map<TopicPartition, Long>> logSizes = new HashMap<>();
 
     public NodeRoller(RunContext context, Roll roll, Verifier verifier) {
         this.context = context;
@@ -84,7 +89,7 @@ public final class NodeRoller {
                 continue;
             }
             try (HeldClaim claim = claimed.get()) {
-                if (!restart(wave, pauses.soak(wave.steps(), Optional.of(admitted.state())), claim)) {
+                if (!restart(wave, admitted.state(), claim)) {
                     continue;
                 }
                 done.addAll(wave.nodeIds());
@@ -97,10 +102,16 @@ public final class NodeRoller {
     }
 
     /** Returns false if the last poll forbids the stop. */
-    private boolean restart(Wave wave, Soak soak, HeldClaim claim) {
+    private boolean restart(Wave wave, ClusterState state, HeldClaim claim) {
+        Soak soak = pauses.soak(wave.steps(), Optional.of(state));
         wave.steps().forEach(step -> context.tracker().node(step.nodeId(), NodeStage.SELECTED, ""));
         wave.steps().forEach(new NextStartCheck(context, roll)::beforeStop);
         wave.steps().forEach(new ClusterDefaultsCheck(context, roll)::beforeStop);
+        logSizes.clear();
+        withFollowers(wave.steps())
+                .map(NodeStep::nodeId)
+                .filter(state.onlineBrokers()::contains)
+                .forEach(node -> context.gateway().logSizes(node).ifPresent(sizes -> logSizes.put(node, sizes)));
         wave.steps().forEach(step -> new NodeRestart(context, roll, step.nodeId()).intend());
         PreStopCheck.LastPoll last = preStop.check(wave.nodeIds());
         GateVerdict verdict = last.verdict();
@@ -158,11 +169,17 @@ public final class NodeRoller {
             steps.forEach(this::requireSettings);
             steps.forEach(new ClusterDefaultsCheck(context, roll)::afterStart);
             ready = context.time().now();
+            List<FollowerCheck> followers = withFollowers(steps)
+                    .map(step -> new FollowerCheck(
+                            context, roll, step, polls, Optional.ofNullable(logSizes.get(step.nodeId()))))
+                    .toList();
             steps.forEach(step -> context.tracker().node(step.nodeId(), NodeStage.LEADERS_RETURNING, ""));
             Set<TopicPartition> led = new PreferredLeaderElection(context, polls).await(ids(steps), state);
             steps.forEach(step -> context.tracker().node(step.nodeId(), NodeStage.COOLING_DOWN, ""));
+            followers.forEach(check -> check.awaitWrites(verifier::writeCanary, watch));
             context.signals().waitFor(context.settings().coolDown());
             soak.await(led, watch);
+            followers.forEach(check -> check.conclude(pauses.mayAwaitIsrs(), watch));
             steps.forEach(step -> ServerLog.warnOfErrors(context, step.nodeId()));
             verifier.afterWave();
             watch.require();
@@ -182,6 +199,12 @@ public final class NodeRoller {
                             Duration.between(started, ready),
                             Duration.between(ready, end)));
         }
+    }
+
+    private Stream<NodeStep> withFollowers(List<NodeStep> steps) {
+        return steps.stream()
+                .filter(step ->
+                        step.role().isBroker() && context.plan().brokerIds().size() > 1);
     }
 
     /** The node works, so it is left running. Its restart is not journaled as done, and a repeated call restarts it again. */

@@ -168,9 +168,22 @@ final class PreStopCheck {
         List<GateReason> moving = reassignments(state);
         return new Poll(
                 moving.isEmpty()
-                        ? NextWave.choose(gate, roll, state, done)
+                        ? repair(state, roll, done).orElseGet(() -> NextWave.choose(gate, roll, state, done))
                         : new NextWave(Optional.empty(), new GateVerdict(moving)),
                 Optional.of(state));
+    }
+
+    /** A broker that has lost its followers goes first, because they cannot be spared until they reach it again. */
+    private Optional<NextWave> repair(ClusterState state, Roll roll, Set<Integer> done) {
+        return roll.steps().stream()
+                .filter(step -> !done.contains(step.nodeId()))
+                .flatMap(step -> new LostFollowers(context, step.nodeId())
+                        .forRepair(state).stream()
+                                .map(repaired -> gate.check(repaired, Set.of(step.nodeId()), Set.of()))
+                                .filter(GateVerdict::isSafe)
+                                .map(safe -> new NextWave(
+                                        Optional.of(new Wave(step.role(), Wave.Kind.REGULAR, List.of(step))), safe)))
+                .findFirst();
     }
 
     /** Polls agree on the nodes, and on who leads the quorum since when: one that elects again and again is not well. */
@@ -209,7 +222,14 @@ final class PreStopCheck {
         try {
             ClusterState state = minIsr.lowered(context.gateway().observe());
             List<GateReason> reasons = new ArrayList<>(reassignments(state));
-            reasons.addAll(gate.check(state, new TreeSet<>(nodes), Set.of()).reasons());
+            ClusterState judged = state;
+            boolean isRepair = false;
+            for (int node : nodes) {
+                Optional<ClusterState> repaired = new LostFollowers(context, node).forRepair(judged);
+                judged = repaired.orElse(judged);
+                isRepair |= repaired.isPresent();
+            }
+            reasons.addAll(gate.check(judged, new TreeSet<>(nodes), Set.of()).reasons());
             if (reasons.isEmpty()) {
                 reasons.addAll(probe(state, nodes));
             }
@@ -218,7 +238,9 @@ final class PreStopCheck {
                     .map(MetadataQuorum::leadership)
                     .filter(leadership -> !nodes.contains(leadership.leaderId()))
                     .map(MetadataQuorum.Leadership::epoch);
-            return new LastPoll(new GateVerdict(reasons), PostStopCheck.of(context, state, nodes));
+            return new LastPoll(
+                    new GateVerdict(reasons),
+                    isRepair ? PostStopCheck.open(context) : PostStopCheck.of(context, state, nodes));
         } catch (ClusterObservationException e) {
             return new LastPoll(unseen(e), PostStopCheck.open(context));
         }

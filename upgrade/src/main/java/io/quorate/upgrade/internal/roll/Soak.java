@@ -26,7 +26,7 @@ import org.apache.kafka.common.TopicPartition;
  * Lets the first node of a role work before the others follow, for as long as the risk of the roll asks:
  *
  * <ul>
- *   <li>A restart or a patch release changes no protocol. That the node is back in sync is the proof.
+ *   <li>A restart or a patch release changes no protocol. The {@link FollowerCheck} is enough.
  *   <li>With another release line, clients and the other brokers have to get along with the node. That is proven when the high
  *       watermark of a partition that it leads advances: a producer has written to it, and every follower in the ISR has fetched from it.
  *       If nobody writes to its partitions, waiting would show nothing.
@@ -145,7 +145,7 @@ public final class Soak {
         return isProven.getAsBoolean();
     }
 
-    private static Set<TopicPartition> advanced(Map<TopicPartition, Long> earlier, Map<TopicPartition, Long> later) {
+    static Set<TopicPartition> advanced(Map<TopicPartition, Long> earlier, Map<TopicPartition, Long> later) {
         Set<TopicPartition> partitions = new HashSet<>();
         later.forEach((partition, offset) -> {
             if (offset > earlier.getOrDefault(partition, Long.MAX_VALUE)) {

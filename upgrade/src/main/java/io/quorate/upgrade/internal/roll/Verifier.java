@@ -69,8 +69,11 @@ public final class Verifier {
                 context.tracker().warn("Reported earlier in this run: " + value);
             }
         });
-        // A canary that fails must not keep down a node that an earlier coordinator stopped.
-        if (context.stoppedNodes().isEmpty()) {
+        // A canary that fails must not keep down a node that an earlier coordinator stopped,
+        // nor hold up the repair of one that its followers cannot reach.
+        if (context.stoppedNodes().isEmpty()
+                && context.journal().interrupted().stream()
+                        .noneMatch(node -> new LostFollowers(context, node).isInDoubt())) {
             blockOn(checkCanary());
         }
     }
@@ -84,7 +87,20 @@ public final class Verifier {
         return canary.check();
     }
 
+    /** Returns whether there is a canary topic. {@link #afterWave} reports its failures. */
+    boolean writeCanary() {
+        if (canary.equals(Canary.NONE)) {
+            return false;
+        }
+        checkCanary();
+        return true;
+    }
+
     Set<String> outOfSyncBefore() {
+        return outOfSyncBefore(context);
+    }
+
+    static Set<String> outOfSyncBefore(RunContext context) {
         Set<String> out = new HashSet<>();
         context.journal().baseline().keySet().stream()
                 .filter(name -> name.startsWith(OUT))

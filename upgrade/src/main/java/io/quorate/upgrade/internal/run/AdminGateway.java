@@ -220,6 +220,16 @@ public final class AdminGateway implements ClusterGateway {
     }
 
     @Override
+    public Optional<Map<TopicPartition, Long>> logSizes(int brokerId) {
+        return calls.withoutRetries()
+                .replicas()
+                .logDirs(Set.of(brokerId), ReplicaLag::sizes)
+                .observed(String::valueOf)
+                .value()
+                .map(all -> all.get(brokerId));
+    }
+
+    @Override
     public Observed<Set<TopicPartition>> futureReplicas(int brokerId) {
         var read = calls.replicas()
                 .logDirs(Set.of(brokerId), dirs -> dirs.values().stream()

@@ -90,6 +90,9 @@ public interface ClusterGateway {
         return OptionalLong.empty();
     }
 
+    /** The size of each of this broker's logs, which includes records above the high watermark; empty if unknown. */
+    Optional<Map<TopicPartition, Long>> logSizes(int brokerId);
+
     /** The replicas that this broker is copying between its log dirs. */
     default Observed<Set<TopicPartition>> futureReplicas(int brokerId) {
         return Observed.of(Set.of(), List.of());

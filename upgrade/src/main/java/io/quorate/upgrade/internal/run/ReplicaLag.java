@@ -40,7 +40,7 @@ record ReplicaLag(AdminCalls calls) {
                 .sum());
     }
 
-    private static Map<TopicPartition, Long> sizes(Map<String, LogDirDescription> dirs) {
+    static Map<TopicPartition, Long> sizes(Map<String, LogDirDescription> dirs) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
         dirs.values().forEach(dir -> dir.replicaInfos()
                 .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));

@@ -58,7 +58,9 @@ public final class RunJournal {
         /** The static values that a broker is expected to start with. Done once it was compared with them. */
         EXPECTED_SETTINGS,
         /** The running release of a node, which a rollback installs again because the node could not start with the installed one. */
-        KEEP_RELEASE
+        KEEP_RELEASE,
+        /** The doubt whether followers can fetch from a restarted broker. Done once they were seen to. */
+        FOLLOWERS
     }
 
     /** A value of RUN_BEGUN: the intent that precedes the run's first change. Without that intent the run blocks no other. */

@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.internal.run.Stopwatch;
+import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.state.RunControl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Finds out whether followers can fetch from a restarted broker. That it is in sync shows only that it can call the others.
+ *
+ * <ol>
+ *   <li>A high watermark that advances under its lead proves it, because every follower in the ISR has then fetched.
+ *   <li>Otherwise only the ISRs tell, once the leader has had the time to shrink them. The run waits that long if the broker has taken
+ *       records that are not committed, and for the first broker of a secured cluster.
+ *   <li>In any other case the run goes on, with a note.
+ * </ol>
+ */
+final class FollowerCheck {
+
+    /** How long producers get to find the new leader, if they wrote to the broker's partitions while it was down. */
+    private static final Duration FIRST_WRITE = Duration.ofSeconds(3);
+
+    /** How long a shrunk ISR may take to reach the metadata. */
+    private static final Duration PROPAGATION = Duration.ofSeconds(3);
+
+    private final RunContext context;
+    private final Roll roll;
+    private final NodeStep step;
+    private final RecentPolls polls;
+    private final LostFollowers lost;
+    private final ReplicationSecurity security;
+    private final Stopwatch leading;
+    private final Optional<Map<TopicPartition, Long>> asFollower;
+    private final boolean isInUse;
+
+    /** Of the partitions that the broker leads with a follower: the ISR and the high watermark when they were first seen. */
+    private final Map<TopicPartition, List<Integer>> isrs = new HashMap<>();
+
+    private final Map<TopicPartition, Long> watermarks = new HashMap<>();
+
+    /** The last poll could not be read, or showed followers that were lost before this restart and have yet to return. */
+    private boolean isUnsettled;
+
+    private boolean isDecided;
+
+    /** Create it before the broker gets its leaders back, with the sizes of its logs before the stop, if those are known. */
+    FollowerCheck(
+            RunContext context,
+            Roll roll,
+            NodeStep step,
+            RecentPolls polls,
+            Optional<Map<TopicPartition, Long>> beforeStop) {
+        this.context = context;
+        this.roll = roll;
+        this.step = step;
+        this.polls = polls;
+        this.lost = new LostFollowers(context, step.nodeId());
+        this.security = ReplicationSecurity.of(context, roll, step.nodeId());
+        this.leading = new Stopwatch(context.time());
+        this.asFollower = context.gateway().logSizes(step.nodeId());
+        this.isInUse = asFollower.isEmpty() || !asFollower.equals(beforeStop);
+        if (security.isSecured()) {
+            lost.doubt();
+        }
+    }
+
+    /** Comes right after the election. {@code canary} writes to the canary topic, and returns whether there is one. */
+    void awaitWrites(BooleanSupplier canary, ProcessWatch watch) {
+        leading.restart();
+        if (security.changesOnlyLogin()) {
+            excuse();
+            return;
+        }
+        poll();
+        if (isrs.isEmpty() && !isUnsettled) {
+            return;
+        }
+        if (isInUse) {
+            await(FIRST_WRITE, watch, () -> false);
+        }
+        if (!isDecided && security.rejectsOldLogins()) {
+            excuse();
+        }
+        if (!isDecided && canary.getAsBoolean()) {
+            poll();
+        }
+        if (!isDecided && isUnsettled) {
+            // A new leader reports no high watermark until its followers have fetched what it had before.
+            lost.doubt();
+            await(shrinkTime(), watch, () -> !isUnsettled);
+        }
+        if (!isDecided && isInUse && hasTakenRecords()) {
+            awaitIsrs(watch);
+        }
+    }
+
+    /** Comes after the soak, whose time counts. */
+    void conclude(boolean mayWait, ProcessWatch watch) {
+        if (!isDecided && mayWait && security.isSecured() && !isrs.isEmpty()) {
+            awaitIsrs(watch);
+        }
+        if (!isDecided) {
+            context.tracker()
+                    .note("Not verified that followers can fetch from broker " + step.nodeId()
+                            + ", because no write through it was seen");
+        }
+    }
+
+    private boolean hasTakenRecords() {
+        Map<TopicPartition, Long> now =
+                context.gateway().logSizes(step.nodeId()).orElse(Map.of());
+        return isrs.keySet().stream()
+                .anyMatch(partition -> now.getOrDefault(partition, 0L)
+                        > asFollower.orElse(Map.of()).getOrDefault(partition, Long.MAX_VALUE));
+    }
+
+    /** The leader looks for lagging followers twice within {@code replica.lag.time.max.ms}. */
+    private Duration shrinkTime() {
+        return security.maxLag().multipliedBy(3).dividedBy(2).plus(PROPAGATION);
+    }
+
+    private void awaitIsrs(ProcessWatch watch) {
+        lost.doubt();
+        context.tracker()
+                .control(
+                        RunControl.RUNNING,
+                        "followers to fetch from broker " + step.nodeId() + ", at most " + Text.duration(shrinkTime()));
+        Stopwatch sinceLogs = new Stopwatch(context.time());
+        await(shrinkTime(), watch, () -> {
+            if (sinceLogs.isDue(FIRST_WRITE) && security.rejectsOldLogins()) {
+                excuse();
+            }
+            return isDecided;
+        });
+        context.tracker().control(RunControl.RUNNING, "");
+        if (!isDecided && !isUnsettled) {
+            decide();
+        }
+    }
+
+    /** An abort waits for the verdict if producers may be stalled, because a revert would end that. */
+    private void await(Duration sinceElection, ProcessWatch watch, BooleanSupplier isOver) {
+        context.poller()
+                .until(
+                        "followers to fetch",
+                        () -> {
+                            watch.requireIfDue();
+                            poll();
+                            if (leading.hasLasted(FIRST_WRITE) && !isInUse) {
+                                context.signals().safePoint(context.tracker());
+                            }
+                            return isDecided || isOver.getAsBoolean() || leading.hasLasted(sinceElection);
+                        },
+                        over -> over);
+    }
+
+    private void excuse() {
+        context.tracker()
+                .note("Not verified that followers can fetch from broker " + step.nodeId()
+                        + ", because they may need their own restart to log in");
+        isDecided = true;
+    }
+
+    private void decide() {
+        lost.endDoubt();
+        isDecided = true;
+    }
+
+    /** Reads the ISRs after the high watermarks, because one also advances when a follower is dropped. */
+    private void poll() {
+        isUnsettled = false;
+        Set<TopicPartition> advanced = advanced(isrs.keySet());
+        if (!advanced.isEmpty() && leading.hasLasted(security.maxLag().dividedBy(2))) {
+            context.signals().waitFor(PROPAGATION);
+        }
+        ClusterState state = RequiredReads.attempt(() -> Observed.present(polls.observe()))
+                .value()
+                .filter(seen -> seen.topics().value().isPresent())
+                .orElse(null);
+        if (state == null) {
+            isUnsettled = true;
+            return;
+        }
+        Set<Integer> followers = lost.in(state);
+        if (!followers.isEmpty()
+                && (isrs.values().stream().anyMatch(isr -> !Collections.disjoint(isr, followers))
+                        || leading.hasLasted(shrinkTime()))) {
+            throw failure(state, followers);
+        }
+        Map<TopicPartition, Partition> led = lost.led(state);
+        led.values()
+                .removeIf(partition ->
+                        partition.isr().size() < 2 && Collections.disjoint(partition.replicas(), followers));
+        isrs.keySet().retainAll(led.keySet());
+        watermarks.keySet().retainAll(led.keySet());
+        advanced.retainAll(led.keySet());
+        isUnsettled |= !followers.isEmpty();
+        if (!advanced.isEmpty() && followers.isEmpty()) {
+            decide();
+        }
+        led.keySet().removeAll(isrs.keySet());
+        led.forEach((name, partition) -> isrs.put(name, partition.isr()));
+        read(led.keySet()).forEach(watermarks::putIfAbsent);
+    }
+
+    private Set<TopicPartition> advanced(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> now = read(partitions);
+        now.forEach(watermarks::putIfAbsent);
+        return Soak.advanced(watermarks, now);
+    }
+
+    private Map<TopicPartition, Long> read(Set<TopicPartition> partitions) {
+        try {
+            return partitions.isEmpty() ? Map.of() : context.gateway().highWatermarks(Set.copyOf(partitions));
+        } catch (KafkaException e) {
+            isUnsettled |= AdminErrors.isTransient(e);
+            return Map.of();
+        }
+    }
+
+    private RuntimeException failure(ClusterState state, Set<Integer> followers) {
+        int node = step.nodeId();
+        List<String> reasons =
+                new ArrayList<>(List.of("Followers cannot fetch from broker " + node + " since its restart: "
+                        + Text.named("broker", followers)
+                        + " left the ISR of every partition that it leads. Check its certificate (issuer, names and"
+                        + " expiry), its advertised address, and that its authorizer admits the other brokers."));
+        int follower = followers.iterator().next();
+        security.fetchErrors(follower).orElse(List.of()).stream()
+                .reduce((earlier, later) -> later)
+                .ifPresent(line -> reasons.add("Broker " + follower + " logged: " + line));
+        boolean isItsFault = lost.areInSyncElsewhere(state, followers);
+        // So that a repeated call restarts this process.
+        if (isItsFault) {
+            new NodeRestart(context, roll, node).intend();
+        }
+        reasons.add(
+                isItsFault
+                        ? "These partitions are offline while it restarts again. That restart waits while one of their topics has unclean.leader.election.enable=true."
+                        : "These followers are also behind other leaders, so check them first.");
+        if (isItsFault && context.update().givesRequestedSettings(context, node, roll)) {
+            return new NodeFailedException(List.of(step), reasons);
+        }
+        context.tracker().failed(node, "followers cannot fetch from it");
+        reasons.add("No further nodes were restarted. Fix the cause and repeat the call.");
+        return new RunStoppedException(Outcome.BLOCKED, reasons);
+    }
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Followers cannot fetch from a leader with the wrong keystore. Its high watermarks stand still, and it drops them after 40 s. */
+class FollowerCheckTest {
+
+    private static final String KEYSTORE = "ssl.keystore.location";
+
+    private final Map<SimulatedPartition, Long> stalledSince = new HashMap<>();
+    private final SimulatedCluster cluster = Simulation.combined(this::tick);
+    private final Simulation simulation = Simulation.of(cluster);
+    private BooleanSupplier isWriting = () -> false;
+    private IntPredicate isCutOff =
+            node -> "wrong".equals(cluster.node(node).loaded.get(KEYSTORE));
+    private long appended;
+    private long committed;
+
+    private void tick(SimulatedCluster ticking) {
+        for (SimulatedPartition partition : ticking.partitions) {
+            if (partition.leader < 0 || !isCutOff.test(partition.leader)) {
+                stalledSince.remove(partition);
+            } else if (ticking.nanos() - stalledSince.computeIfAbsent(partition, any -> ticking.nanos())
+                    > Duration.ofSeconds(40).toNanos()) {
+                partition.replicas.stream()
+                        .filter(node -> node != partition.leader)
+                        .forEach(node -> partition.lagging.put(node, ticking.nanos() + 1));
+            }
+        }
+        appended += isWriting.getAsBoolean() ? 1 : 0;
+        committed = stalledSince.isEmpty() ? appended : committed;
+    }
+
+    @BeforeEach
+    void count() {
+        cluster.logSize = () -> appended;
+        cluster.highWatermark = () -> committed;
+    }
+
+    private void runWith(String key, String value) {
+        cluster.nodes.values().forEach(node -> {
+            node.files.put(key, value);
+            node.loaded.put(key, value);
+        });
+    }
+
+    private UpgradePlan plainRestart() {
+        return UpgradePlanner.targeting(
+                        Simulation.careless(UpgradeRequest.restart()).build())
+                .plan(simulation.survey());
+    }
+
+    private long seconds(UnaryOperator<RollingUpgradeCoordinator.Builder> settings) {
+        UpgradeResult result = settings.apply(simulation.coordinator())
+                .build()
+                .start(plainRestart())
+                .await(Duration.ofMinutes(1))
+                .throwIfFailed();
+        assertThat(result.warnings()).isEmpty();
+        return result.duration().toSeconds();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, broker.rack, a",
+        "false, security.inter.broker.protocol, SSL",
+        "false, authorizer.class.name, any"
+    })
+    void aBrokerThatFollowersCannotReachIsRevertedAndNoOtherIsStopped(boolean hasTraffic, String key, String value) {
+        isWriting = () -> hasTraffic;
+        runWith(key, value);
+
+        assertThat(simulation.start(simulation.restart(KEYSTORE, "wrong")).describe())
+                .contains("BLOCKED", "Followers cannot fetch from broker 2", "Node 2 runs with its previous settings");
+        assertThat(cluster.rounds).containsOnly(Set.of(2));
+        simulation.start(simulation.restart(KEYSTORE, "right")).throwIfFailed();
+    }
+
+    @Test
+    void aFileThatWasReplacedInPlaceIsNotRevertedAndARepeatedCallRestartsItsBroker() {
+        isWriting = () -> true;
+        cluster.node(3).files.put(KEYSTORE, "wrong");
+
+        assertThat(simulation.start(plainRestart()).describe()).contains("BLOCKED", "from broker 3");
+        assertThat(cluster.rounds).containsExactly(Set.of(2), Set.of(3));
+
+        cluster.node(3).files.put(KEYSTORE, "right");
+        simulation.start(plainRestart()).throwIfFailed();
+        assertThat(cluster.rounds).containsExactly(Set.of(2), Set.of(3), Set.of(3), Set.of(1));
+    }
+
+    @Test
+    void aRollbackRepairsABrokerWhoseFaultShowedOnlyAfterTheRun() {
+        runWith("security.inter.broker.protocol", "SSL");
+        UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                        .change(1, ConfigChange.setting(KEYSTORE, "wrong"))
+                        .build())
+                .plan(simulation.survey());
+        simulation.start(plan).throwIfFailed();
+        cluster.sleep(Duration.ofMinutes(1));
+
+        simulation.rollBack(plan).throwIfFailed();
+        assertThat(cluster.partitions).allMatch(partition -> partition.isr.size() == 3);
+    }
+
+    @Test
+    void theLastInSyncReplicaIsNotStoppedWhileAnUncleanElectionCouldReplaceIt() {
+        isWriting = () -> true;
+        ConfigSet unclean = new ConfigSet(Map.of(
+                "min.insync.replicas",
+                new ConfigValue("1", ConfigValue.Source.DYNAMIC_TOPIC),
+                "unclean.leader.election.enable",
+                new ConfigValue("true", ConfigValue.Source.DYNAMIC_TOPIC)));
+        cluster.details = state -> state.topicConfigs(Observed.present(
+                cluster.partitions.stream().collect(Collectors.toMap(one -> one.topic, one -> unclean))));
+        UpgradePlan plan = simulation.restart(KEYSTORE, "wrong");
+
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "unclean.leader.election.enable", "Could not restore");
+        assertThat(cluster.rounds).hasSize(1);
+
+        cluster.details = state -> state;
+        simulation.rollBack(plan).throwIfFailed();
+    }
+
+    @Test
+    void aSoundRollWaitsForTheIsrsOnlyOnceAndOnlyIfItIsSecuredAndIdle() {
+        long plain = seconds(same -> same);
+        runWith("inter.broker.listener.name", "internal");
+        runWith("listener.security.protocol.map", "EXTERNAL:SSL, INTERNAL:PLAINTEXT");
+        assertThat(seconds(same -> same) - plain).isLessThan(2);
+
+        runWith("listener.security.protocol.map", "INTERNAL:SSL");
+        assertThat(seconds(same -> same) - plain).isBetween(45L, 52L);
+        assertThat(seconds(builder -> builder.canarySoak(Duration.ZERO)) - plain)
+                .isLessThan(2);
+        isWriting = () -> true;
+        assertThat(seconds(same -> same) - plain).isLessThan(2);
+    }
+
+    @Test
+    void rareWritesCostSecondsForEachBroker() {
+        long idle = seconds(same -> same);
+        isWriting = () -> cluster.nodes.values().stream().anyMatch(node -> !node.isOnline(cluster.nanos()));
+
+        assertThat(seconds(same -> same) - idle).isBetween(8L, 11L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFollowerThatIsFrozenOrBehindEverywhereCausesNoRevert(boolean isFrozen) {
+        runWith("security.inter.broker.protocol", "SSL");
+        isWriting = () -> {
+            if (cluster.node(2).starts > 1
+                    && cluster.nanos() > Duration.ofSeconds(20).toNanos()) {
+                cluster.partitions.forEach(partition -> partition.lagging.put(3, Long.MAX_VALUE));
+                cluster.node(3).loaded.put("state", isFrozen ? SimulatedLifecycle.UNREACHABLE : "slow");
+            }
+            return false;
+        };
+        UpgradeResult result = simulation.start(simulation.restart(KEYSTORE, "right"));
+
+        assertThat(result.outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(result.describe().contains("Followers cannot fetch")).isEqualTo(!isFrozen);
+        assertThat(cluster.node(2).starts).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theBrokersPasswordCanBeReplaced(boolean isRequested) {
+        isWriting = () -> true;
+        runWith("security.inter.broker.protocol", "SASL_PLAINTEXT");
+        runWith("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512");
+        isCutOff = node ->
+                cluster.node(node).starts > 1 && cluster.nodes.values().stream().anyMatch(other -> other.starts == 1);
+
+        simulation
+                .start(isRequested ? simulation.restart("sasl.jaas.config", "new") : plainRestart())
+                .throwIfFailed();
+        assertThat(cluster.rounds).hasSize(3);
+    }
+}
