@@ -2,6 +2,7 @@
 package io.quorate.upgrade.lifecycle.kubernetes;
 
 import io.quorate.upgrade.version.KafkaVersion;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,14 +15,21 @@ record KafkaImage(String name) {
     private static final Pattern TAG =
             Pattern.compile("(?<before>.+:v?)(?<release>\\d+\\.\\d+\\.\\d+)(?<after>[-_+@][^/]*)?");
 
+    /** Tags of these are releases of another product. */
+    private static final Pattern OTHER_TAGS =
+            Pattern.compile("(^|.*/)(confluentinc/[^/]+|debezium/kafka|strimzi/kafka)[:@].*");
+
+    private static final Pattern APACHE = Pattern.compile("(^|.*/)apache/kafka(-native)?([:@].*)?");
+
     /** Tags of these are releases of Confluent Platform. */
-    private static final Pattern CONFLUENT = Pattern.compile("(^|.*/)(cp-kafka|cp-server)[:@].*");
+    private static final Pattern CONFLUENT =
+            Pattern.compile("(^|.*/)(cp-kafka|cp-server|cp-enterprise-kafka|confluent-local)([:@].*)?");
 
     private static final Pattern BITNAMI = Pattern.compile("(^|.*/)bitnami(legacy|secure)?/kafka([:@].*)?");
 
     Optional<KafkaVersion> release() {
         Matcher tag = TAG.matcher(name);
-        return tag.matches() && !CONFLUENT.matcher(name).matches()
+        return tag.matches() && !isConfluent() && !OTHER_TAGS.matcher(name).matches()
                 ? Optional.of(KafkaVersion.of(tag.group("release")))
                 : Optional.empty();
     }
@@ -34,6 +42,39 @@ record KafkaImage(String name) {
         }
         String after = tag.group("after");
         return Optional.of(new KafkaImage(tag.group("before") + other + (after == null ? "" : after)));
+    }
+
+    boolean isApache() {
+        return APACHE.matcher(name).matches();
+    }
+
+    boolean isConfluent() {
+        return CONFLUENT.matcher(name).matches();
+    }
+
+    /** Whether it is known how its start script turns variables into settings. */
+    boolean isKnown() {
+        return isApache() || isConfluent();
+    }
+
+    /** The defaults for storage, topics and groups that its start script adds to the variables. */
+    Map<String, String> defaults() {
+        if (!isConfluent()) {
+            return Map.of();
+        }
+        return name.contains("confluent-local")
+                ? Map.of(
+                        "log.dirs",
+                        "/tmp/kraft-combined-logs",
+                        "offsets.topic.replication.factor",
+                        "1",
+                        "transaction.state.log.replication.factor",
+                        "1",
+                        "transaction.state.log.min.isr",
+                        "1",
+                        "group.initial.rebalance.delay.ms",
+                        "0")
+                : Map.of("log.dirs", "/var/lib/kafka/data");
     }
 
     /** Whether its entry point reads {@code KAFKA_*} variables as Kafka's own image does. */

@@ -16,6 +16,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.ConfigProblem;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.lifecycle.SwapOrder;
@@ -177,6 +178,23 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                 .map(why -> Observed.<Map<String, String>>unavailable(
                         new Gap("settings of node " + nodeId, Gap.Kind.FAILED, why)))
                 .orElseGet(() -> Observed.present(found));
+    }
+
+    /**
+     * Reads the pod template and the ConfigMaps that it names. Settings that a Secret, a script or an unknown image may supply are unreadable.
+     * A directory is persistent if the present and the next pod mount it from the same volume, and that volume outlives a pod. For a
+     * {@code hostPath} volume, this method assumes that the pod returns to the same machine.
+     */
+    @Override
+    public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
+        try {
+            NodeSet set = set(nodeId);
+            return Observed.present(
+                    configs.nextStart(set, nodeId, keys, pod(set, nodeId).flatMap(KafkaPod::template)));
+        } catch (KubernetesClientException | LifecycleException e) {
+            return Observed.unavailable(
+                    new Gap("next start of node " + nodeId, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+        }
     }
 
     private Optional<String> refusal(int nodeId, Consumer<NodeSet> check) {

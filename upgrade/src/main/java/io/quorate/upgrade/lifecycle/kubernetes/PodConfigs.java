@@ -7,13 +7,16 @@ import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.quorate.internal.DataFile;
 import io.quorate.internal.SecretKeys;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.internal.Changes;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,11 +47,34 @@ final class PodConfigs {
         return configMap(set, nodeId).map(found -> DataFile.parse(text(found, set, nodeId)));
     }
 
+    /** What the next pod would start with. Without a present pod, the storage is that of a pod from the template. */
+    NextStart nextStart(NodeSet set, int nodeId, Set<String> keys, Optional<Template> present) {
+        Template template = sets.template(set, nodeId);
+        String pod = set.pod(nodeId);
+        NextStart.Builder start = NextStart.builder();
+        sets.release(set, template.image()).ifPresent(start::release);
+        Map<String, Optional<Map<String, String>>> read = new HashMap<>();
+        new NextSettings(template, keys, start, name -> read.computeIfAbsent(name, any -> readableData(set, name)))
+                .read(pod, present.orElse(template));
+        PodStorage next = new PodStorage(template, pod, sets.claimTemplates(set, nodeId));
+        present.map(now -> new PodStorage(now, pod, List.of())).orElse(next).compareWith(next, start);
+        return start.build();
+    }
+
+    /** A role may be limited to some ConfigMaps, which must not hide the release and the storage. */
+    private Optional<Map<String, String>> readableData(NodeSet set, String name) {
+        try {
+            return configMap(set, name).map(ConfigMap::getData);
+        } catch (KubernetesClientException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Those of the keys whose text, in the template or in the node's file, refers to a config provider. */
     Map<String, String> references(NodeSet set, int nodeId, Set<String> keys) {
         Template template = sets.template(set, nodeId);
         Map<String, String> texts = new TreeMap<>(read(set, nodeId).orElse(Map.of()));
-        if (template.isStartedByItsImage()) {
+        if (isShared(set, nodeId)) {
             keys.forEach(key -> template.lastVariable(Template.variable(key))
                     .map(EnvVar::getValue)
                     .ifPresent(value -> texts.put(key, value)));
@@ -94,7 +120,9 @@ final class PodConfigs {
 
     /** Whether the settings are variables of the template, which all pods of the set get. */
     boolean isShared(NodeSet set, int nodeId) {
-        return sets.template(set, nodeId).isStartedByItsImage();
+        StartCommand command = sets.template(set, nodeId).command();
+        return command.isDefault()
+                || (command.runsImageScript() && configMap(set, nodeId).isEmpty());
     }
 
     /** Refuses a change that would have no effect, or would disclose a secret. Writes nothing. */
@@ -107,8 +135,12 @@ final class PodConfigs {
                             + " is a Bitnami image, which does not read KAFKA_* variables as the Apache Kafka image does");
         }
         Set<String> keys = Changes.keys(change);
-        if (template.isStartedByItsImage()) {
+        if (isShared(set, nodeId)) {
             for (String key : keys) {
+                if (template.command().maySet(Template.variable(key))
+                        || template.command().text().contains(key + "=")) {
+                    throw noEffect(nodeId, "the command of its container may override " + key);
+                }
                 Optional<EnvVar> now = template.lastVariable(Template.variable(key));
                 now.filter(KeptSecrets::isFromSecret)
                         .filter(variable -> change.set().containsKey(key))
@@ -128,7 +160,7 @@ final class PodConfigs {
             change.unset().forEach(key -> requireRemovable(set, nodeId, template, key));
             return;
         }
-        if (keys.stream().anyMatch(key -> template.command().contains(key + "="))) {
+        if (keys.stream().anyMatch(key -> template.command().text().contains(key + "="))) {
             throw noEffect(nodeId, "the command of its container overrides the setting");
         }
         requireNode(set, nodeId);
@@ -151,7 +183,7 @@ final class PodConfigs {
     /** The copy stays in the object that holds the original, so no other account can read it. */
     void keep(NodeSet set, int nodeId, Fence fence, String name) {
         KubernetesSerialization json = client.getKubernetesSerialization();
-        if (sets.template(set, nodeId).isStartedByItsImage()) {
+        if (isShared(set, nodeId)) {
             sets.edit(
                     set,
                     nodeId,
@@ -175,7 +207,7 @@ final class PodConfigs {
     boolean restore(NodeSet set, int nodeId, Fence fence, String name) {
         KubernetesSerialization json = client.getKubernetesSerialization();
         AtomicBoolean found = new AtomicBoolean();
-        if (sets.template(set, nodeId).isStartedByItsImage()) {
+        if (isShared(set, nodeId)) {
             sets.edit(set, nodeId, fence, (template, annotations) -> {
                 Optional<String> kept = new KeptSettings(json, annotations.get(KEPT)).get(name);
                 kept.ifPresent(text -> template.environment(
@@ -215,6 +247,9 @@ final class PodConfigs {
         if (template.mountsSettingsForItsImage()) {
             throw noEffect(nodeId, key + " may also be set in the server.properties that it mounts");
         }
+        if (template.command().mayWriteFiles()) {
+            throw noEffect(nodeId, key + " may also be set in a file that the command of its container writes");
+        }
         for (EnvFromSource source : template.variableSources()) {
             String prefix = Objects.requireNonNullElse(source.getPrefix(), "");
             if (variables(set, source).stream()
@@ -237,7 +272,7 @@ final class PodConfigs {
 
     private Optional<ConfigMap> configMap(NodeSet set, int nodeId) {
         Template template = sets.template(set, nodeId);
-        return template.isStartedByItsImage() || !template.mountsConfigMap(set.name())
+        return template.command().isDefault() || !template.mountsConfigMap(set.name())
                 ? Optional.empty()
                 : configMap(set, set.name()).filter(found -> found.getData().containsKey(file(set, nodeId)));
     }

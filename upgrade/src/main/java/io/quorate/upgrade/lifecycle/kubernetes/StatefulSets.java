@@ -12,6 +12,7 @@ import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -43,6 +44,12 @@ final class StatefulSets {
 
     Template template(NodeSet set, int nodeId) {
         return template(get(set, nodeId), set, nodeId);
+    }
+
+    List<String> claimTemplates(NodeSet set, int nodeId) {
+        return get(set, nodeId).getSpec().getVolumeClaimTemplates().stream()
+                .map(claim -> claim.getMetadata().getName())
+                .toList();
     }
 
     private StatefulSet get(NodeSet set, int nodeId) {

@@ -6,20 +6,26 @@ import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The Kafka container of a pod or of a pod template: its image and its environment. */
+/** The Kafka container of a pod or of a pod template: its image, its environment and its mounts. */
 final class Template {
     /** Kafka's own image merges a {@code server.properties} in this directory with the variables. */
     private static final String MOUNTED_CONFIG = "/mnt/shared/config";
+
+    static final String MOUNTED_FILE = MOUNTED_CONFIG + "/server.properties";
 
     private static final String ID = "[\\w-]{22}";
     private static final Pattern FORMAT = Pattern.compile("--cluster-id[= ]+['\"]?(" + ID + ")(?![\\w-])");
@@ -63,18 +69,13 @@ final class Template {
     }
 
     /** Empty if the image decides. Kafka's image has a CMD and no ENTRYPOINT, so {@code args} replace its start script, too. */
-    String command() {
-        return command(container);
+    StartCommand command() {
+        return new StartCommand(command(container));
     }
 
     private static String command(Container container) {
         return Stream.concat(container.getCommand().stream(), container.getArgs().stream())
                 .collect(Collectors.joining(" "));
-    }
-
-    /** Whether the image's start script runs, which turns variables into settings. */
-    boolean isStartedByItsImage() {
-        return command().isEmpty() || command().equals("/etc/kafka/docker/run");
     }
 
     /** A copy under another name is recognized by its variables. */
@@ -94,6 +95,44 @@ final class Template {
     boolean mountsSettingsForItsImage() {
         return container.getVolumeMounts().stream()
                 .anyMatch(mount -> mount.getMountPath().startsWith(MOUNTED_CONFIG));
+    }
+
+    boolean replacesImageScripts() {
+        return mounts().stream().anyMatch(mount -> mount.getMountPath().matches("/etc/(kafka|confluent)/docker(/.*)?"));
+    }
+
+    List<VolumeMount> mounts() {
+        return container.getVolumeMounts();
+    }
+
+    /** The innermost mount that contains a path. */
+    Optional<VolumeMount> mountOf(String path) {
+        return mounts().stream()
+                .filter(mount -> contains(mount.getMountPath(), path))
+                .max(Comparator.comparingInt(
+                        mount -> normalized(mount.getMountPath()).length()));
+    }
+
+    Optional<Volume> volume(VolumeMount mount) {
+        return pod.getVolumes().stream()
+                .filter(one -> one.getName().equals(mount.getName()))
+                .findFirst();
+    }
+
+    static boolean contains(String directory, String path) {
+        return normalized(path).startsWith(normalized(directory));
+    }
+
+    /** Makes a path inside a mount relative to the root of its volume. */
+    static String pathInVolume(VolumeMount mount, String path) {
+        String subPath = Objects.toString(mount.getSubPath(), "") + Objects.toString(mount.getSubPathExpr(), "");
+        String rest =
+                normalized(path).substring(normalized(mount.getMountPath()).length());
+        return normalized("/" + subPath + "/" + rest).replaceAll("^/|/$", "");
+    }
+
+    private static String normalized(String path) {
+        return (path + "/").replaceAll("/(\\.?/)+", "/");
     }
 
     List<EnvFromSource> variableSources() {
@@ -119,7 +158,7 @@ final class Template {
                 || lastVariable(variable("zookeeper.connect")).isPresent()) {
             return Optional.empty();
         }
-        if (isStartedByItsImage()) {
+        if (command().isDefault()) {
             return lastVariable("CLUSTER_ID").map(EnvVar::getValue).filter(id -> id.matches(ID));
         }
         // Not from a script that may skip the command, or ignore its failure.

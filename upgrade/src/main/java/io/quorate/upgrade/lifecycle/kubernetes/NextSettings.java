@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.lifecycle.kubernetes;
+
+import io.fabric8.kubernetes.api.model.EnvFromSource;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarSource;
+import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.quorate.internal.DataFile;
+import io.quorate.upgrade.lifecycle.NextStart;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Works out the settings of a pod that is created from a template. Sources are applied in order of precedence, so that a later one replaces
+ * both a value and the doubt about one. Secrets are never read.
+ */
+final class NextSettings {
+    private final Template template;
+    private final Set<String> keys;
+    private final NextStart.Builder start;
+
+    /** The data of a ConfigMap; empty if it is missing or cannot be read. */
+    private final Function<String, Optional<Map<String, String>>> configMaps;
+
+    NextSettings(
+            Template template,
+            Set<String> keys,
+            NextStart.Builder start,
+            Function<String, Optional<Map<String, String>>> configMaps) {
+        this.template = template;
+        this.keys = keys;
+        this.start = start;
+        this.configMaps = configMaps;
+    }
+
+    void read(String pod, Template running) {
+        List<String> arguments = template.command().serverArguments();
+        if (!arguments.isEmpty()) {
+            file(withPodName(arguments.get(0), pod));
+            overrides(arguments.subList(1, arguments.size()));
+        } else if (template.command().runsImageScript() && !template.isBitnami()) {
+            imageScript(running);
+        } else {
+            start.unreadable(keys, "the container has its own start script");
+        }
+    }
+
+    private void imageScript(Template running) {
+        KafkaImage image = new KafkaImage(template.image());
+        image.defaults().forEach(this::set);
+        if (template.mountOf(Template.MOUNTED_FILE).isPresent() && !image.isConfluent()) {
+            file(Template.MOUNTED_FILE);
+        } else if (image.isApache()
+                && template.variableSources().isEmpty()
+                && template.lastVariable("KAFKA_PROCESS_ROLES").isEmpty()) {
+            start.unreadable(keys, "the image may use its default file");
+        }
+        template.variableSources().forEach(this::variables);
+        keys.forEach(
+                key -> template.lastVariable(Template.variable(key)).ifPresent(variable -> variable(key, variable)));
+        if (!image.isKnown()) {
+            // It may have defaults and ignore variables. An edited variable is judged as if it had been requested.
+            unreadable(
+                    name -> template.lastVariable(name).equals(running.lastVariable(name)),
+                    "the start script of the image is unknown");
+        }
+        unreadable(template.command()::maySet, "the command of the container may set the variable");
+        if (template.command().mayWriteFiles() || template.replacesImageScripts()) {
+            start.unreadable(keys, "a script of the container may rewrite the settings");
+        }
+    }
+
+    private void variables(EnvFromSource source) {
+        String prefix = Objects.requireNonNullElse(source.getPrefix(), "");
+        Map<String, String> values = new HashMap<>();
+        Optional.ofNullable(source.getConfigMapRef())
+                .flatMap(reference -> configMaps.apply(reference.getName()))
+                .ifPresentOrElse(
+                        data -> data.forEach((name, value) -> values.put(prefix + name, value)),
+                        () -> unreadable(
+                                name -> name.startsWith(prefix), "envFrom names a Secret or an unreadable ConfigMap"));
+        keys.forEach(key ->
+                Optional.ofNullable(values.get(Template.variable(key))).ifPresent(value -> setPlain(key, value)));
+    }
+
+    private void variable(String key, EnvVar variable) {
+        Optional.ofNullable(variable.getValue())
+                .or(() -> Optional.ofNullable(variable.getValueFrom())
+                        .map(EnvVarSource::getConfigMapKeyRef)
+                        .flatMap(source -> configMaps.apply(source.getName()).map(data -> data.get(source.getKey()))))
+                .ifPresentOrElse(
+                        value -> setPlain(key, value),
+                        () -> start.unreadable(
+                                Set.of(key), "the value is neither in the template nor in a readable ConfigMap"));
+    }
+
+    /** A mounted ConfigMap is read-only, so no script can have rewritten it. */
+    private void file(String path) {
+        try {
+            template.mountOf(path)
+                    .flatMap(mount -> text(mount, Template.pathInVolume(mount, path)))
+                    .map(DataFile::parse)
+                    .ifPresentOrElse(
+                            file -> file.forEach(this::set),
+                            () -> start.unreadable(
+                                    keys, "the properties file is not mounted from a readable ConfigMap"));
+        } catch (IllegalArgumentException e) {
+            start.unreadable(keys, "the properties file is malformed");
+        }
+    }
+
+    private Optional<String> text(VolumeMount mount, String path) {
+        return template.volume(mount).map(Volume::getConfigMap).flatMap(source -> {
+            Optional<String> entry = source.getItems().isEmpty()
+                    ? Optional.of(path)
+                    : source.getItems().stream()
+                            .filter(item -> path.equals(item.getPath()))
+                            .map(KeyToPath::getKey)
+                            .findFirst();
+            return configMaps.apply(source.getName()).flatMap(data -> entry.map(data::get));
+        });
+    }
+
+    private String withPodName(String path, String pod) {
+        Stream<String> declared = template.environment().stream()
+                .filter(one -> one.getValueFrom() != null
+                        && one.getValueFrom().getFieldRef() != null
+                        && "metadata.name"
+                                .equals(one.getValueFrom().getFieldRef().getFieldPath()))
+                .map(EnvVar::getName);
+        return Stream.concat(declared, Stream.of("HOSTNAME").filter(name -> template.lastVariable(name)
+                        .isEmpty()))
+                .filter(name -> !template.command().text().contains(name + "="))
+                .map(Pattern::quote)
+                .reduce(path, (text, name) -> text.replaceAll("\\$([{(]" + name + "[})]|" + name + "\\b)", pod));
+    }
+
+    private void overrides(List<String> words) {
+        for (int i = 0; i < words.size(); i += 2) {
+            if (!words.get(i).equals("--override")
+                    || i + 1 == words.size()
+                    || !words.get(i + 1).matches("[\\w.-]+=.*")) {
+                start.unreadable(keys, "the arguments of kafka-server-start are not plain overrides");
+                return;
+            }
+            String[] pair = words.get(i + 1).split("=", 2);
+            setPlain(pair[0], pair[1]);
+        }
+    }
+
+    /** For text that passes through Kubernetes or a script, which may expand, unescape or drop it. */
+    private void setPlain(String key, String value) {
+        if (value.strip().matches("[^$`\\\\\n]+")) {
+            set(key, value);
+        } else if (keys.contains(key)) {
+            start.unreadable(Set.of(key), "the value is empty or is expanded at the start");
+        }
+    }
+
+    private void set(String key, String value) {
+        if (keys.contains(key)) {
+            start.setting(key, value);
+        }
+    }
+
+    private void unreadable(Predicate<String> variable, String reason) {
+        start.unreadable(
+                keys.stream()
+                        .filter(key -> variable.test(Template.variable(key)))
+                        .collect(Collectors.toSet()),
+                reason);
+    }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.lifecycle.kubernetes;
+
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.quorate.upgrade.lifecycle.NextStart;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Where the directories of a pod's Kafka container are stored.
+ *
+ * @param claims the names of the volume claim templates, which replace volumes of the same name
+ */
+record PodStorage(Template template, String pod, List<String> claims) {
+    /** The images of Apache and Confluent declare a volume here. With containerd, it hides one that is mounted above it. */
+    private static final String VOLUME_OF_IMAGE = "/var/lib/kafka/data";
+
+    /** A directory is persistent if the next pod has it at the same place of the same volume. */
+    void compareWith(PodStorage next, NextStart.Builder start) {
+        List<String> directories = new ArrayList<>(List.of("/", VOLUME_OF_IMAGE));
+        Stream.of(this, next)
+                .flatMap(one -> one.template.mounts().stream())
+                .map(VolumeMount::getMountPath)
+                .forEach(directories::add);
+        for (String directory : directories) {
+            Optional<Place> place = place(directory);
+            if (place.isPresent() && place.equals(next.place(directory))) {
+                start.persistent(directory);
+            } else {
+                start.ephemeral(directory);
+            }
+        }
+    }
+
+    private record Place(Object volume, String path) {}
+
+    private Optional<Place> place(String directory) {
+        boolean mayBeHidden =
+                new KafkaImage(template.image()).isKnown() && Template.contains(VOLUME_OF_IMAGE, directory);
+        return template.mountOf(directory)
+                .filter(mount -> !mayBeHidden || Template.contains(VOLUME_OF_IMAGE, mount.getMountPath()))
+                .flatMap(mount ->
+                        identity(mount).map(volume -> new Place(volume, Template.pathInVolume(mount, directory))));
+    }
+
+    /** Empty for a volume that is deleted with its pod. */
+    private Optional<Object> identity(VolumeMount mount) {
+        Volume volume = template.volume(mount).orElse(null);
+        if (volume == null || claims.contains(mount.getName())) {
+            return Optional.of(mount.getName() + "-" + pod);
+        }
+        if (volume.getPersistentVolumeClaim() != null) {
+            return Optional.of(volume.getPersistentVolumeClaim().getClaimName());
+        }
+        if (volume.getHostPath() != null) {
+            return Optional.of(volume.getHostPath().getPath());
+        }
+        return volume.getEmptyDir() != null || volume.getEphemeral() != null
+                ? Optional.empty()
+                : Optional.of(new VolumeBuilder(volume).withName("").build());
+    }
+}
