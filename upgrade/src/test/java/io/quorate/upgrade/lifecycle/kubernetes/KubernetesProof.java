@@ -24,6 +24,7 @@ import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -33,6 +34,7 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +43,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Applies rendered manifests to a real Kubernetes control plane and upgrades real brokers through it, under load. The argument is the directory
  * with etcd, kubectl and the kube-* programs. conda-forge has them as kubernetes-server, kubernetes-client and etcd. The kubelet is a
- * stand-in, so volume mounts, probes, DNS and network policies are not exercised.
+ * stand-in that needs Linux, so volume mounts, probes, DNS and network policies are not exercised.
  *
  * <pre>{@code
  * micromamba create -y -p "$PWD/target/kubernetes" -c conda-forge kubernetes-server kubernetes-client etcd
@@ -118,10 +123,12 @@ final class KubernetesProof {
     private static KubernetesManifests rackLayout() {
         ClusterTopologyBuilder topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(OLD.toString())
+                .property("log.retention.hours", "720")
                 .property("offsets.topic.num.partitions", "3")
                 .property("transaction.state.log.num.partitions", "3");
         NODES.forEach(id -> topology.node(TopologyNode.combined(id)
                 .rack(rack(id))
+                .logDir(LocalPod.LOG_DIR)
                 .bindAddress("127.0.0.1")
                 .port("CLIENT", ControlPlane.freePort())
                 .port("CONTROLLER", ControlPlane.freePort())
@@ -171,6 +178,7 @@ final class KubernetesProof {
                 .all()
                 .get();
         await(ClusterConditions.topicsExist(Set.of("load", "small")));
+        aRetentionThatLeftTheConfigMapStopsARestart(client);
         List<PodSpec> before = templates();
         try (Workload load = Workload.builder(client)
                 .topics("load")
@@ -200,7 +208,8 @@ final class KubernetesProof {
             RollingUpgradeCoordinator coordinator = coordinator(new MemoryUpgradeJournal());
             UpgradePlan plan = plan(UpgradeRequest.to(NEW).change(ConfigChange.setting("num.io.threads", "5")));
             System.out.println(plan.describe());
-            end(coordinator.start(plan), Outcome.ROLLED);
+            assertThat(plan.describe()).doesNotContain("next-start");
+            assertThat(end(coordinator.start(plan), Outcome.ROLLED)).doesNotContain("next-start", "could not see");
             assertBrokersRun(NEW);
             assertThat(ClusterObserver.using(admin)
                             .observe()
@@ -211,13 +220,57 @@ final class KubernetesProof {
                     .allSatisfy(configs ->
                             assertThat(configs.value("num.io.threads")).contains("5"));
 
-            end(coordinator.rollBack(plan), Outcome.ROLLED_BACK);
+            var finalized = admin.describeFeatures().featureMetadata().get().finalizedFeatures();
+            applyImage(OLD);
+            assertThat(end(coordinator.finalizeUpgrade(plan), Outcome.BLOCKED)).contains(OLD.toString());
+            assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
+                    .isEqualTo(finalized);
+            applyImage(NEW);
+
+            assertThat(end(coordinator.rollBack(plan), Outcome.ROLLED_BACK))
+                    .doesNotContain("next-start", "could not see");
             assertBrokersRun(OLD);
             assertThat(templates()).isEqualTo(before);
             WorkloadReport report = load.stop(PATIENCE);
             System.out.println(report.describe());
             report.throwIfNotClean();
         }
+    }
+
+    private void aRetentionThatLeftTheConfigMapStopsARestart(Map<String, Object> client) throws Exception {
+        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            long old = Instant.now().minus(Duration.ofDays(10)).toEpochMilli();
+            producer.send(new ProducerRecord<>("small", 0, old, "key", "value")).get();
+        }
+        assertThat(plan(UpgradeRequest.restart()).isExecutable()).isTrue();
+        replaceInFiles("log.retention.hours", "#log.retention.hours");
+        UpgradePlan plan = plan(UpgradeRequest.restart());
+        System.out.println(plan.describe());
+        assertThat(plan.preflight().findings())
+                .filteredOn(PreflightFinding::blocks)
+                .extracting(PreflightFinding::check)
+                .containsExactly(PreflightCheck.DATA_LOSS);
+        replaceInFiles("#log.retention.hours", "log.retention.hours");
+    }
+
+    private void replaceInFiles(String text, String replacement) {
+        for (var files : kubernetes.configMaps().inNamespace(NAMESPACE).list().getItems()) {
+            files.getData().replaceAll((name, file) -> file.replace(text, replacement));
+            kubernetes.resource(files).update();
+        }
+    }
+
+    /** Edits one template, as applying other manifests would. */
+    private void applyImage(KafkaVersion release) {
+        var set = kubernetes
+                .apps()
+                .statefulSets()
+                .inNamespace(NAMESPACE)
+                .list()
+                .getItems()
+                .get(0);
+        set.getSpec().getTemplate().getSpec().getContainers().get(0).setImage("apache/kafka:" + release);
+        kubernetes.resource(set).unlock().update();
     }
 
     /** By what the brokers say, without the lifecycle. */
@@ -234,7 +287,7 @@ final class KubernetesProof {
                         .lifecycle(lifecycle)
                         .target(NEW)
                         .build()
-                        .observe());
+                        .observe(request.build()));
     }
 
     private RollingUpgradeCoordinator coordinator(UpgradeJournal journal) {

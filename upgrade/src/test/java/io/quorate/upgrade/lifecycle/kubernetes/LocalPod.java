@@ -26,6 +26,9 @@ import java.util.stream.Collectors;
 
 /** Runs the commands of a rendered pod as local processes, with the Kafka of each container's tag and a directory for each mount. */
 final class LocalPod {
+    /** The same path in every pod, but a directory of its own, so that a broker reports the log dir of its manifests. */
+    static final String LOG_DIR = "/proc/self/cwd/data";
+
     private static final Duration BACK_OFF = Duration.ofSeconds(10);
 
     private final KubernetesClient client;
@@ -129,6 +132,7 @@ final class LocalPod {
                     mount.getMountPath(),
                     Files.createDirectories(home.resolve(mount.getName())).toString());
         }
+        paths.remove(LOG_DIR);
         for (Volume volume : pod.getSpec().getVolumes()) {
             if (volume.getConfigMap() != null) {
                 Map<String, String> files = client.configMaps()
@@ -150,6 +154,7 @@ final class LocalPod {
         ProcessBuilder builder = new ProcessBuilder(current.getCommand().stream()
                         .map(word -> local(word, paths))
                         .toList())
+                .directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(home.resolve(current.getName() + ".log").toFile());
         builder.environment().put("HOSTNAME", name);
