@@ -67,6 +67,13 @@ final class EffectChecks {
         });
         settings.brokers().forEach((node, broker) -> Changes.keys(settings.change(node))
                 .forEach(key -> overridden(node, broker, key)));
+        settings.brokers().forEach((node, broker) -> new ListenerValues(
+                        broker,
+                        Changes.keys(settings.change(node)),
+                        survey.era(),
+                        text -> add(breaking, node, text),
+                        text -> add(warnings, node, text))
+                .check());
         settings.brokers().forEach((node, broker) -> {
             if (survey.era() == Era.KRAFT && request.restarts(node)) {
                 ThreadCounts.rejected(broker.after()).stream()

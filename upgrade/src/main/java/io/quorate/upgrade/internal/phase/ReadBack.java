@@ -87,6 +87,9 @@ public final class ReadBack {
             reasons.add("Something changed these nodes during the run. Repeat the call: it restarts them again.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
+        if (roll.purpose() != Roll.Purpose.BACK) {
+            new UnverifiedListeners(context, roll).report(this::doubt);
+        }
         overridden.forEach(
                 (text, nodes) -> context.tracker().warn("On " + Text.named("node", nodes) + ", " + text + "."));
         doubts.forEach((doubt, nodes) ->

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan.internal;
 
+import static io.quorate.upgrade.plan.internal.BrokerListeners.ADVERTISED;
+import static io.quorate.upgrade.plan.internal.BrokerListeners.CONTROLLERS;
+import static io.quorate.upgrade.plan.internal.BrokerListeners.LISTENERS;
+import static io.quorate.upgrade.plan.internal.BrokerListeners.PROTOCOLS;
+
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.internal.BrokerSettings;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,26 +20,23 @@ import java.util.stream.Stream;
  * With KRaft, it opens and registers them first.
  */
 record DynamicListeners(BrokerSettings broker) {
-    private static final String LISTENERS = "listeners";
-    private static final String ADVERTISED = "advertised.listeners";
-    private static final String PROTOCOLS = "listener.security.protocol.map";
     private static final Pattern SECURITY =
             Pattern.compile("(listener\\.name\\..+\\.)?(ssl\\..+|sasl\\..+|principal\\.builder\\.class)");
 
     /** The dynamic listener configs, as lines for the file. Empty if the broker serves the same clients with KRaft as it is. */
     List<String> rejected() {
-        BrokerSettings file = file();
-        boolean keepsAddresses = advertised(broker).equals(advertised(file))
-                && advertised(broker).keySet().stream()
+        BrokerListeners used = new BrokerListeners(broker);
+        BrokerListeners file = new BrokerListeners(file());
+        boolean keepsAddresses = used.advertised().equals(file.advertised())
+                && used.advertised().keySet().stream()
                         .allMatch(name -> Objects.equals(
-                                entries(broker, LISTENERS).get(name),
-                                entries(file, LISTENERS).get(name)));
+                                used.entries(LISTENERS).get(name),
+                                file.entries(LISTENERS).get(name)));
         // A dynamic map hides the entry for the controllers that the migration adds to the file.
         boolean findsControllers = !broker.isDynamic(PROTOCOLS)
-                || entries(broker, PROTOCOLS)
+                || used.entries(PROTOCOLS)
                         .keySet()
-                        .containsAll(
-                                entries(broker, "controller.listener.names").keySet());
+                        .containsAll(used.entries(CONTROLLERS).keySet());
         return keepsAddresses && findsControllers
                 ? List.of()
                 : Stream.of(LISTENERS, ADVERTISED, PROTOCOLS)
@@ -67,20 +66,5 @@ record DynamicListeners(BrokerSettings broker) {
     private BrokerSettings file() {
         return StartHazards.without(
                 broker, Source.DYNAMIC_BROKER, broker.values().keySet());
-    }
-
-    private static Map<String, String> advertised(BrokerSettings settings) {
-        return entries(settings, settings.strongest(ADVERTISED).isPresent() ? ADVERTISED : LISTENERS);
-    }
-
-    /** What follows each listener's name in a list. Kafka ignores the order, and the case of the names. */
-    private static Map<String, String> entries(BrokerSettings settings, String key) {
-        Map<String, String> entries = new TreeMap<>();
-        settings.strongest(key).stream()
-                .flatMap(list -> Stream.of(list.value().replaceAll("\\s", "").split(",", -1)))
-                .filter(entry -> !entry.isEmpty())
-                .forEach(entry -> entries.put(
-                        entry.replaceFirst(":.*", "").toUpperCase(Locale.ROOT), entry.replaceFirst("[^:]*", "")));
-        return entries;
     }
 }
