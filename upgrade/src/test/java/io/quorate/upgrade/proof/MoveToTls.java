@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import io.quorate.topology.QuorumKind;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import java.time.Duration;
 import java.util.Map;
@@ -13,17 +15,26 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-record MoveToTls(Map<Integer, NodeRole> roles, BiFunction<Integer, String, String> address) {
+record MoveToTls(
+        String plaintext,
+        QuorumKind quorum,
+        Map<Integer, NodeRole> roles,
+        BiFunction<Integer, String, String> address) {
     UpgradeRequest.Builder addListeners(String keystore, String truststore) {
-        return listeners("PLAINTEXT", "SSL", "CONTROLLER", "CONTROLLER_SSL")
+        return listeners(plaintext, "SSL", "CONTROLLER", "CONTROLLER_SSL")
                 .change(set(Map.of(
                         "listener.security.protocol.map",
-                                "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT,CONTROLLER_SSL:SSL",
-                        "controller.listener.names", "CONTROLLER,CONTROLLER_SSL",
-                        "ssl.keystore.type", "PEM",
-                        "ssl.keystore.location", keystore,
-                        "ssl.truststore.type", "PEM",
-                        "ssl.truststore.location", truststore)));
+                        plaintext + ":PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT,CONTROLLER_SSL:SSL",
+                        "controller.listener.names",
+                        "CONTROLLER,CONTROLLER_SSL",
+                        "ssl.keystore.type",
+                        "PEM",
+                        "ssl.keystore.location",
+                        keystore,
+                        "ssl.truststore.type",
+                        "PEM",
+                        "ssl.truststore.location",
+                        truststore)));
     }
 
     UpgradeRequest.Builder switchBrokers() {
@@ -34,12 +45,15 @@ record MoveToTls(Map<Integer, NodeRole> roles, BiFunction<Integer, String, Strin
     }
 
     UpgradeRequest.Builder switchControllers() {
-        String voters = nodes(NodeRole::isController)
-                .map(node -> node + "@" + address.apply(node, "CONTROLLER_SSL"))
+        boolean isStatic = quorum == QuorumKind.STATIC;
+        String voters = "controller.quorum.voters";
+        String servers = "controller.quorum.bootstrap.servers";
+        String addresses = nodes(NodeRole::isController)
+                .map(node -> (isStatic ? node + "@" : "") + address.apply(node, "CONTROLLER_SSL"))
                 .collect(Collectors.joining(","));
-        Map<String, String> values =
-                Map.of("controller.listener.names", "CONTROLLER_SSL,CONTROLLER", "controller.quorum.voters", voters);
-        return UpgradeRequest.restart().change(set(values, "controller.quorum.bootstrap.servers"));
+        Map<String, String> values = Map.of(
+                "controller.listener.names", "CONTROLLER_SSL,CONTROLLER", isStatic ? voters : servers, addresses);
+        return UpgradeRequest.restart().change(set(values, isStatic ? servers : voters));
     }
 
     UpgradeRequest.Builder removePlaintext() {
@@ -51,7 +65,11 @@ record MoveToTls(Map<Integer, NodeRole> roles, BiFunction<Integer, String, Strin
     }
 
     static void run(Upgrades upgrades, UpgradeRequest.Builder step) {
-        upgrades.start(upgrades.plan(step.build())).await(Duration.ofHours(2)).requireSuccess();
+        UpgradePlan plan = upgrades.plan(step.build());
+        System.out.println(plan.describe());
+        var result = upgrades.start(plan).await(Duration.ofHours(2));
+        System.out.println(result.describe());
+        result.requireSuccess();
     }
 
     private UpgradeRequest.Builder listeners(String... names) {

@@ -15,6 +15,7 @@ import io.quorate.testkit.fault.Recovery;
 import io.quorate.testkit.load.ProducerSpec;
 import io.quorate.testkit.load.Workload;
 import io.quorate.testkit.load.WorkloadReport;
+import io.quorate.topology.QuorumKind;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
@@ -25,16 +26,15 @@ import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -45,13 +45,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/upgrades/tls.md on the smallest cluster that has every role, three voters and three brokers. */
+/** Follows docs/upgrades/tls.md with three voters and three brokers. */
 @Tag("full")
 class MoveToTlsIT {
-    private static final Map<Integer, NodeRole> ROLES =
-            Map.of(1, NodeRole.CONTROLLER, 2, NodeRole.COMBINED, 3, NodeRole.COMBINED, 4, NodeRole.BROKER);
-    private static final String PASSWORD = "made-up";
-
     private final Map<String, PortLease> leases = new HashMap<>();
     private final UpgradeJournal journal = new MemoryUpgradeJournal();
 
@@ -65,23 +61,42 @@ class MoveToTlsIT {
 
     @Test
     void movesEveryListenerAndReplacesTheAuthorityAndNoRecordIsLost() throws Exception {
+        follow(
+                "PLAINTEXT",
+                QuorumKind.STATIC,
+                Map.of(1, NodeRole.CONTROLLER, 2, NodeRole.COMBINED, 3, NodeRole.COMBINED, 4, NodeRole.BROKER));
+    }
+
+    @Test
+    void worksOnAClusterLikeThatOfOneToThree() throws Exception {
+        follow("CLIENT", QuorumKind.DYNAMIC, Map.of(2, NodeRole.COMBINED, 3, NodeRole.COMBINED, 4, NodeRole.COMBINED));
+    }
+
+    private void follow(String name, QuorumKind quorum, Map<Integer, NodeRole> roles) throws Exception {
         Files.writeString(directory.resolve("both-cas.pem"), authority("old") + authority("new"));
         String pems = directory + "/";
-        try (TestCluster cluster = TestCluster.builder()
-                .node(NodeSpec.controller(1))
-                .node(NodeSpec.combined(2))
-                .node(NodeSpec.combined(3))
-                .node(NodeSpec.broker(4))
-                .quorum(Quorum.STATIC)
+        var builder = TestCluster.builder();
+        new TreeMap<>(roles)
+                .forEach((node, role) -> builder.node(
+                        switch (role) {
+                            case CONTROLLER -> NodeSpec.controller(node);
+                            case COMBINED -> NodeSpec.combined(node);
+                            case BROKER -> NodeSpec.broker(node);
+                        }));
+        try (TestCluster cluster = builder.quorum(quorum == QuorumKind.STATIC ? Quorum.STATIC : Quorum.DYNAMIC)
                 .startTimeout(Duration.ofMinutes(2))
                 .property("broker.session.timeout.ms", "9000") // one of 2 s does not outlive a busy machine
+                .property("controller.quorum.fetch.timeout.ms", "6000")
                 .start()) {
+            if (!name.equals("PLAINTEXT")) {
+                renameListener(cluster, name);
+            }
             cluster.admin()
                     .createTopics(List.of(topic("plain"), topic("tls")))
                     .all()
                     .get();
             BrokerLifecycle nodes = new TestClusterLifecycle(cluster);
-            MoveToTls tls = new MoveToTls(ROLES, (node, listener) -> address(cluster, node, listener));
+            MoveToTls tls = new MoveToTls(name, quorum, roles, (node, listener) -> address(cluster, node, listener));
             Upgrades plaintext = Upgrades.of(Quorate.using(cluster.admin()), nodes, journal);
 
             try (Workload old = load(cluster.clientConfig(), "plain")) {
@@ -92,7 +107,7 @@ class MoveToTlsIT {
                     assertNothingFailed(old);
                     assertThatThrownBy(() -> run(plaintext, tls.removePlaintext()))
                             .isInstanceOf(UpgradeRefusedException.class)
-                            .hasMessageContaining("PLAINTEXT, which this Admin uses");
+                            .hasMessageContaining(name + ", which this Admin uses");
                     Upgrades upgrades = Upgrades.of(Quorate.using(admin), nodes, journal);
                     run(upgrades, tls.switchBrokers());
                     run(upgrades, tls.switchControllers());
@@ -104,7 +119,7 @@ class MoveToTlsIT {
                     assertNothingFailed(moved);
                 }
             }
-            for (int node : ROLES.keySet()) {
+            for (int node : roles.keySet()) {
                 Stream.of(
                                 cluster.node(node).clientEndpoint(),
                                 cluster.node(node).controllerEndpoint())
@@ -113,10 +128,10 @@ class MoveToTlsIT {
                                         () -> new Socket(InetAddress.getLoopbackAddress(), plain.port()).close())
                                 .isInstanceOf(ConnectException.class));
             }
-            for (int broker : List.of(2, 3, 4)) {
+            for (int broker : ids(roles, NodeRole::isBroker)) {
                 assertTrustsOnlyTheNewAuthority("bootstrap.servers", address(cluster, broker, "SSL"));
             }
-            for (int controller : List.of(1, 2, 3)) {
+            for (int controller : ids(roles, NodeRole::isController)) {
                 assertTrustsOnlyTheNewAuthority(
                         "bootstrap.controllers", address(cluster, controller, "CONTROLLER_SSL"));
             }
@@ -156,7 +171,7 @@ class MoveToTlsIT {
 
     private String address(TestCluster cluster, int node, String listener) {
         return switch (listener) {
-            case "PLAINTEXT" ->
+            case "PLAINTEXT", "CLIENT" ->
                 cluster.node(node).clientEndpoint().orElseThrow().address();
             case "CONTROLLER" ->
                 cluster.node(node).controllerEndpoint().orElseThrow().address();
@@ -188,34 +203,28 @@ class MoveToTlsIT {
                 file);
     }
 
-    /** Writes NAME-ca.pem and NAME-node.pem, and returns the former. All nodes have one host, so they can share a certificate. */
+    /** All nodes have one host, so they can share a certificate. Returns the authority's own. */
     private String authority(String name) throws Exception {
-        Path file = directory.resolve(name + ".p12");
-        keytool(file, "-alias ca -dname CN=" + name + " -ext bc:c");
-        keytool(file, "-alias node -dname CN=node -signer ca -ext san=ip:127.0.0.1");
-        KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
-        String authority = pem("CERTIFICATE", store.getCertificate("ca").getEncoded());
-        Files.writeString(directory.resolve(name + "-ca.pem"), authority);
-        Files.writeString(
-                directory.resolve(name + "-node.pem"),
-                pem("PRIVATE KEY", store.getKey("node", PASSWORD.toCharArray()).getEncoded())
-                        + pem("CERTIFICATE", store.getCertificate("node").getEncoded()));
-        return authority;
+        Pems pems = new Pems(directory);
+        assertThat(Path.of(pems.issue(name, name + "-node", Pems.LOOPBACK))).exists();
+        return Files.readString(Path.of(pems.trusting(name)));
     }
 
-    private static void keytool(Path store, String options) throws Exception {
-        List<String> command = new ArrayList<>(
-                List.of(System.getProperty("java.home") + "/bin/keytool", "-keystore", store.toString()));
-        command.addAll(List.of(("-genkeypair -keyalg EC -storepass " + PASSWORD + " " + options).split(" ", -1)));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        byte[] output = process.getInputStream().readAllBytes();
-        assertThat(process.waitFor())
-                .as(new String(output, StandardCharsets.UTF_8))
-                .isZero();
+    private static List<Integer> ids(Map<Integer, NodeRole> roles, Predicate<NodeRole> role) {
+        return roles.keySet().stream()
+                .filter(node -> role.test(roles.get(node)))
+                .toList();
     }
 
-    private static String pem(String type, byte[] content) {
-        return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + type
-                + "-----\n";
+    private static void renameListener(TestCluster cluster, String name) {
+        cluster.kill(2, 3, 4);
+        for (int node : List.of(2, 3, 4)) {
+            Map<String, String> settings = new HashMap<>(Map.of("inter.broker.listener.name", name));
+            for (String key : List.of("listeners", "advertised.listeners", "listener.security.protocol.map")) {
+                settings.put(key, cluster.properties(node).getOrDefault(key, "").replace("PLAINTEXT:", name + ":"));
+            }
+            cluster.configure(node, settings, Set.of());
+        }
+        cluster.start(2, 3, 4);
     }
 }
