@@ -4,8 +4,10 @@ package io.quorate.access;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.Approval;
 import io.quorate.internal.DriftText;
+import io.quorate.internal.FirstAcls;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.ResourcePattern;
 
 /** Turns drifts into steps, as far as the mode, the consents and the caller's own access go. */
 final class AccessPlanning {
@@ -100,8 +103,38 @@ final class AccessPlanning {
         List<AccessStep> ordered = new ArrayList<>(steps);
         // Nobody is without a right for a moment because it is given by another ACL from now on.
         ordered.sort(java.util.Comparator.comparing(AccessStep.RemoveAcl.class::isInstance));
-        PlanBasis warned = basis.withWarnings(warnings(report.state(), ordered));
+        Map<AccessStep, String> warnings = warnings(report.state(), ordered);
+        if (report.state().withoutAcls() == AccessState.WithoutAcls.PERHAPS_ALLOWED) {
+            FirstAcls first = new FirstAcls(seen);
+            Set<String> said = new HashSet<>();
+            ordered.forEach(step ->
+                    closing(List.of(step), first).filter(said::add).ifPresent(text -> warnings.put(step, text)));
+            leftOut.replaceAll(left -> withClosing(left, first));
+        }
+        PlanBasis warned = basis.withWarnings(warnings);
         return new AccessChanges(report.state().clusterId(), PlannedSteps.withBasis(ordered, warned), leftOut);
+    }
+
+    /** A ticket also approves steps that still wait for a consent, so their effect is stated too. */
+    private static AccessChanges.LeftOut withClosing(AccessChanges.LeftOut left, FirstAcls first) {
+        boolean stated = (left.drift().describe() + left.reason()).contains(FirstAcls.RISK);
+        return closing(left.drift().steps(), first)
+                .filter(text -> !stated)
+                .map(text -> new AccessChanges.LeftOut(left.drift(), Reasons.concat(left.reason(), "; " + text)))
+                .orElse(left);
+    }
+
+    private static Optional<String> closing(List<AccessStep> steps, FirstAcls first) {
+        List<ResourcePattern> closed = steps.stream()
+                .filter(AccessStep.CreateAcl.class::isInstance)
+                .map(step -> ((AccessStep.CreateAcl) step).acl().pattern())
+                .filter(first::isFirstOn)
+                .distinct()
+                .toList();
+        return closed.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the first ACL on "
+                        + Text.and(closed.stream().map(AclText::describe).toList()) + " " + FirstAcls.effect(closed));
     }
 
     private static Map<AccessStep, String> warnings(AccessState state, List<AccessStep> steps) {

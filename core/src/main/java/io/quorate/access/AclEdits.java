@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.AclHosts;
+import io.quorate.internal.FirstAcls;
 import io.quorate.internal.Slips;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
@@ -95,6 +96,7 @@ final class AclEdits {
                         + (isFirst
                                 ? ", which as the resource's first ACL may lock out all other principals: allow.everyone.if.no.acl.found"
                                         + " is set, or could not be read (DESCRIBE_CONFIGS on the cluster)"
+                                        + FirstAcls.onBrokers(List.of(acl.pattern()))
                                 : ""),
                 "add it",
                 List.of(new AccessStep.CreateAcl(acl)));

@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
 import io.quorate.error.ConsentRequiredException;
+import io.quorate.internal.FirstAcls;
 import io.quorate.internal.text.Reasons;
 import io.quorate.topic.Risk;
 import java.util.Collection;
@@ -110,7 +111,7 @@ final class AclGuard {
         }
         return Optional.of(Reasons.typed(
                 "it would now be the first ACL on " + AclText.describe(acl.pattern())
-                        + ", which may lock out all other principals (allow.everyone.if.no.acl.found); consent to "
+                        + ", which " + FirstAcls.effect(List.of(acl.pattern())) + "; consent to "
                         + consent.risk() + " is required for " + consent.subject(),
                 ConsentRequiredException::new));
     }

@@ -12,10 +12,9 @@ import io.quorate.access.Caller;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.observe.SeenAccess;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
-import io.quorate.cluster.Observed;
 import io.quorate.internal.Durations;
+import io.quorate.internal.FirstAcls;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
@@ -31,7 +30,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -86,8 +84,6 @@ import org.slf4j.LoggerFactory;
  * A custom {@code client.quota.callback.class} is not considered.
  */
 public final class AccessReconciler {
-    private static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
-
     private static final Duration SEEN_WITHIN = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(AccessReconciler.class);
 
@@ -147,13 +143,10 @@ public final class AccessReconciler {
     }
 
     private static AccessState state(ClusterState cluster, AccessBackup access) {
-        Observed<Map<Integer, ConfigSet>> configs = cluster.brokerConfigs();
-        // Brokers tell nobody the value of this property, but they tell that somebody has set it.
-        boolean isClosed = configs.isComplete()
-                && configs.orElse(Map.of()).values().stream()
-                        .noneMatch(config -> config.values().containsKey(OPEN_WITHOUT_ACLS));
         return new AccessState(
-                cluster.clusterId(), access, isClosed ? WithoutAcls.DENIED : WithoutAcls.PERHAPS_ALLOWED);
+                cluster.clusterId(),
+                access,
+                FirstAcls.mayBeOpen(cluster) ? WithoutAcls.PERHAPS_ALLOWED : WithoutAcls.DENIED);
     }
 
     /**

@@ -98,8 +98,10 @@ public final class RestoreObserver {
                 calls.leaders(seen.state().topics().orElse(Map.of()).values()));
         var ranges = logs.ranges(offsets.keySet());
         var times = new TimeMatches(backup, seen.state(), new RecordWindows(calls, records, time));
+        boolean restoresAcls = options.sections().contains(RestoreSection.ACLS)
+                && !backup.access().acls().orElse(List.of()).isEmpty();
         return new RestoreTarget(
-                options.sections().contains(RestoreSection.CONFIGS)
+                restoresAcls || options.sections().contains(RestoreSection.CONFIGS)
                         ? calls.configs().withBrokerValues(seen.state(), key -> true)
                         : seen.state(),
                 seen.backup(),

@@ -4,23 +4,29 @@ package io.quorate.backup.plan;
 import io.quorate.access.LimitChange;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.FirstAcls;
+import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.ResourcePattern;
 
 /** Which ACLs and quotas are missing, and which users need a password. */
 final class AccessRules {
     private AccessRules() {}
 
-    static void acls(AccessBackup backup, AccessBackup target, Steps steps) {
+    static void acls(AccessBackup backup, RestoreTarget cluster, Steps steps) {
+        AccessBackup target = cluster.cluster().access();
         RestoreSection section = RestoreSection.ACLS;
         var saved = steps.saved(section, backup.acls()).filter(acls -> !acls.isEmpty());
         if (saved.isEmpty()) {
@@ -28,15 +34,28 @@ final class AccessRules {
         }
         steps.seen(section, target.acls()).ifPresent(acls -> {
             Set<AclBinding> there = new HashSet<>(acls);
+            Set<ResourcePattern> created = new LinkedHashSet<>();
             saved.get().forEach(acl -> {
                 RestoreItem item = new RestoreItem.OfAcl(acl);
                 if (there.remove(acl)) {
                     steps.same(item);
                 } else if (steps.isAbsent(item, target.acls())) {
                     steps.add(new RestoreStep.CreateAcl(acl));
+                    created.add(acl.pattern());
                 }
             });
             acls.stream().filter(there::contains).forEach(acl -> steps.keep(Phrases.acl(acl)));
+            List<ResourcePattern> closed =
+                    created.stream().filter(new FirstAcls(acls)::isFirstOn).toList();
+            if (!closed.isEmpty() && FirstAcls.mayBeOpen(cluster.state())) {
+                List<String> names = closed.stream()
+                        .map(one -> (one.patternType() + " " + one.resourceType() + " ").toLowerCase(Locale.ROOT)
+                                + Text.printable(one.name()))
+                        .toList();
+                steps.warn(
+                        new RestoreItem.Other(section, "acls"),
+                        "the first ACL on " + Text.list(names) + " " + FirstAcls.effect(closed));
+            }
         });
     }
 

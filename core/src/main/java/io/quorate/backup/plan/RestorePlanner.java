@@ -100,8 +100,7 @@ public final class RestorePlanner {
             case TOPICS -> new TopicRestoreRules(backup, target, options)::decide;
             case CONFIGS -> new ConfigRestoreRules(backup, target, options)::decide;
             case QUOTAS -> steps -> AccessRules.quotas(backup.access(), target, options, steps);
-            case ACLS ->
-                steps -> AccessRules.acls(backup.access(), target.cluster().access(), steps);
+            case ACLS -> steps -> AccessRules.acls(backup.access(), target, steps);
             case SCRAM_USERS ->
                 steps -> AccessRules.users(backup.access(), target.cluster().access(), steps);
             case OFFSETS -> new OffsetRules(backup, target, options)::decide;

@@ -8,6 +8,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.BrokerRelease;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.FirstAcls;
 import io.quorate.internal.RetentionPins;
 import java.util.Collection;
 import java.util.Comparator;
@@ -224,6 +225,8 @@ public final class ConfigCalls {
             String value = configuredValue(entry);
             if (value != null && keys.test(entry.name())) {
                 values.put(entry.name(), new ConfigValue(value, source(entry.source())));
+            } else if (entry.name().equals(FirstAcls.OPEN_WITHOUT_ACLS) && keys.test(entry.name())) {
+                values.put(entry.name(), ConfigValue.hidden(source(entry.source())));
             }
         }
         return brokerSet(config, values);

@@ -11,13 +11,17 @@ import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessGrant;
 import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessRole;
+import io.quorate.backup.AccessBackup;
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.plan.RestoreOptions;
+import io.quorate.cluster.Observed;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -64,6 +68,23 @@ class WithoutAclsIT {
                             "the first ACL on literal topic orders",
                             "which may lock out all other principals (allow.everyone.if.no.acl.found)");
 
+            String warning = "the first ACL on literal topic orders may lock out all other principals";
+            AccessChanges consented =
+                    access.plan(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY)));
+            assertThat(consented.describe()).contains(warning);
+            assertThat(access.plan(policy, Mode.RECONCILE, Set.of()).toJson()).contains(warning);
+            Quorate quorate = Quorate.using(cluster.admin());
+            ClusterBackup withAcls = quorate.backup().toBuilder()
+                    .access(new AccessBackup(
+                            Observed.present(List.copyOf(policy.grants().get(0).acls())),
+                            Observed.present(List.of()),
+                            Observed.present(Map.of())))
+                    .build();
+            assertThat(quorate.restore()
+                            .plan(withAcls, RestoreOptions.defaults())
+                            .describe())
+                    .contains(warning);
+
             AccessResult result =
                     access.apply(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY)));
             assertThat(result.isAsDeclared()).as(result.describe()).isTrue();
@@ -71,6 +92,11 @@ class WithoutAclsIT {
                 send(shop);
             }
             assertThatThrownBy(() -> send(guest)).hasCauseInstanceOf(TopicAuthorizationException.class);
+            assertThat(quorate.restore()
+                            .plan(withAcls, RestoreOptions.defaults())
+                            .describe())
+                    .doesNotContain("first ACL");
+
             // A name without an ACL is allowed here, so describing an unused name does not reveal the hidden topic.
             try (Admin admin = Admin.create(cluster.principal("guest"))) {
                 ClusterBackup backup = Quorate.using(admin).backup();

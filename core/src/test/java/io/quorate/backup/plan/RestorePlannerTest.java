@@ -12,6 +12,8 @@ import io.quorate.backup.QuotaBackup;
 import io.quorate.backup.plan.RestoreStep.Outcome;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
 import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.util.HashMap;
@@ -34,6 +36,25 @@ class RestorePlannerTest {
 
     private final SimulatedCluster source = new SimulatedCluster("one", 3);
     private final SimulatedCluster target = new SimulatedCluster("one", 3);
+
+    @Test
+    void warnsOfAFirstAclUnlessResourcesAreKnownToBeClosed() {
+        source.acls.add(new AclBinding(
+                new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                new AccessControlEntry("User:shop", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW)));
+        ClusterState closed = target.state().toBuilder()
+                .brokerConfigs(Observed.present(Map.of(1, new ConfigSet(Map.of()))))
+                .build();
+        RestorePlan quiet = RestorePlanner.plan(
+                source.backup(),
+                new RestoreTarget(closed, target.backup(), Map.of(), Map.of()),
+                RestoreOptions.defaults());
+        RestorePlan warned = plan(RestoreOptions.defaults());
+
+        assertThat(quiet.toJson()).doesNotContain("first ACL");
+        assertThat(warned.toJson()).contains("may lock out all other principals", "these can be the brokers");
+        warned.requireSameAs(quiet.toJson());
+    }
 
     @Test
     void leavesOutTheRemoteLogMetadataOfAnEarlierBackup() {

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.access.AccessState.WithoutAcls;
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.Observed;
+import io.quorate.topic.Mode;
+import io.quorate.topic.Risk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.junit.jupiter.api.Test;
+
+class FirstAclTest {
+    private static final String WARNING = "may lock out all other principals";
+    private static final Set<AccessConsent> CONSENT = Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY));
+    private static final AclBinding READ = Seen.allow("User:shop", AclOperation.READ, "orders");
+
+    @Test
+    void plansAndTicketsSayItOnceWithAndWithoutConsent() {
+        AclBinding onCluster = Seen.onCluster("User:shop", AclOperation.DESCRIBE);
+        for (AclBinding acl : List.of(READ, Seen.deny("User:shop", AclOperation.READ, "orders"), onCluster)) {
+            for (AccessReport report : reports(acl, List.of(), WithoutAcls.PERHAPS_ALLOWED)) {
+                AccessChanges asking = plan(report, Set.of());
+                AccessChanges consented = plan(report, CONSENT);
+                assertThat(List.of(asking.describe(), asking.toJson(), consented.describe(), consented.toJson()))
+                        .allSatisfy(text -> {
+                            assertThat(text).containsOnlyOnce(WARNING);
+                            assertThat(text.contains("these can be the brokers"))
+                                    .isEqualTo(acl.equals(onCluster));
+                        });
+                consented.requireSameAs(asking.toJson());
+            }
+        }
+    }
+
+    @Test
+    void aResourceThatIsAlreadyClosedGetsNoWarning() {
+        List<AccessReport> closed = new ArrayList<>(reports(READ, List.of(), WithoutAcls.DENIED));
+        for (String name : List.of("orders", "ord*", "orders*", "*")) {
+            closed.addAll(reports(
+                    READ, List.of(Seen.allow("User:other", AclOperation.WRITE, name)), WithoutAcls.PERHAPS_ALLOWED));
+        }
+        assertThat(closed)
+                .allSatisfy(report -> assertThat(plan(report, Set.of()).describe())
+                        .contains("will create")
+                        .doesNotContain(WARNING));
+    }
+
+    private static AccessChanges plan(AccessReport report, Set<AccessConsent> consents) {
+        return report.plan(Mode.RECONCILE, consents, Caller.superUser());
+    }
+
+    /** Of a policy, and of a single edit. */
+    private static List<AccessReport> reports(AclBinding acl, List<AclBinding> existing, WithoutAcls without) {
+        AccessState state = Seen.state(existing, List.of(), without);
+        return List.of(
+                AccessPolicy.builder()
+                        .grant(AccessGrant.toUser("shop")
+                                .acl(acl.pattern(), acl.entry())
+                                .build())
+                        .build()
+                        .validate(state),
+                state.compareAcls(List.of(acl), List.of(), Observed.present(new ClusterFeatures(Map.of()))));
+    }
+}
