@@ -20,6 +20,7 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
 import io.quorate.internal.Durations;
+import io.quorate.internal.admin.BrokerCertificates;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
@@ -208,6 +209,10 @@ public final class Quorate implements AutoCloseable {
      * {@link io.quorate.observe.ConnectionDiagnosis}. A port that does not respond adds about 4 s to the diagnosis. To set your own
      * thresholds, use {@link #health(HealthPolicy)}.
      *
+     * <p>With TLS, this method opens one more connection to each broker, without logging in, to find
+     * {@link io.quorate.health.ExpiringCertificates}. It cannot do so {@linkplain #using using} your own {@code Admin}, which exposes
+     * neither its protocol nor certificates.
+     *
      * @return the status, with every finding and its remedy
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -226,10 +231,13 @@ public final class Quorate implements AutoCloseable {
         try {
             ClusterState state = observe();
             HealthCheck check = HealthCheck.with(policy);
-            return check.extend(
+            ClusterHealth health = check.extend(
                     check.check(state),
                     transactions().observe(state),
                     tieredStorage().observe(state));
+            return BrokerCertificates.of(admin, callTimeout)
+                    .map(certificates -> health.withCertificates(certificates.read(state), time.now()))
+                    .orElse(health);
         } catch (ClusterObservationException e) {
             return ClusterHealth.unreachable(
                     settings == null ? e.gap() : Diagnoses.of(settings).explain(e.gap()), time.now());

@@ -2,12 +2,15 @@
 package io.quorate.health;
 
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.group.transaction.OpenTransaction;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -88,6 +91,24 @@ public final class ClusterHealth {
         }
         List<HealthFinding> all = new ArrayList<>(findings);
         all.add(new TransactionFinding.Hanging(hanging, at));
+        return new ClusterHealth(clusterId, observedAt, stale, all, memory);
+    }
+
+    /**
+     * Returns a copy of this result with findings about the brokers' TLS certificates, which replace any earlier ones. Monitors and
+     * {@code Quorate.connect(...).health()} already do this.
+     *
+     * @param certificates the certificate that each broker presents on the client's listener, by node id
+     * @param at when they were read
+     * @return the health, with {@link ExpiringCertificates} if any of them expires soon
+     */
+    public ClusterHealth withCertificates(Observed<Map<Integer, X509Certificate>> certificates, Instant at) {
+        List<HealthFinding> all = new ArrayList<>(findings);
+        all.removeIf(finding -> finding instanceof ExpiringCertificates || finding instanceof UnreadCertificates);
+        ExpiringCertificates.find(certificates.orElse(Map.of()), at).ifPresent(all::add);
+        if (!certificates.isComplete()) {
+            all.add(new UnreadCertificates(certificates.gaps()));
+        }
         return new ClusterHealth(clusterId, observedAt, stale, all, memory);
     }
 

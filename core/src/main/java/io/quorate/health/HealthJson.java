@@ -46,6 +46,9 @@ final class HealthJson {
         if (finding instanceof SightFinding.NotVisible notVisible) {
             return notVisible.gaps();
         }
+        if (finding instanceof UnreadCertificates unread) {
+            return unread.gaps();
+        }
         return finding instanceof QuorumFinding.Unreadable unreadable ? List.of(unreadable.gap()) : List.of();
     }
 }

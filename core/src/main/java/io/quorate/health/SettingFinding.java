@@ -9,6 +9,8 @@ import java.util.List;
 /** Health findings about leftover or possibly ineffective settings, and about unfinished operations. */
 public sealed interface SettingFinding extends HealthFinding
         permits DefaultsIgnored,
+                ExpiringCertificates,
+                UnreadCertificates,
                 RetentionAtRisk,
                 RetentionOverridden,
                 SettingFinding.Claimed,

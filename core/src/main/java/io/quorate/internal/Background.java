@@ -2,8 +2,11 @@
 package io.quorate.internal;
 
 import io.quorate.error.OperationInterruptedException;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Blocking reads on a thread of their own, so that their round trips overlap with the caller's. Closing interrupts them. */
@@ -21,6 +24,19 @@ public final class Background<T> implements AutoCloseable {
 
     public boolean isDone() {
         return task.isDone();
+    }
+
+    /** Waits, and returns whether the reads have ended, with or without an error. */
+    public boolean endsWithin(Duration limit) {
+        try {
+            task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return task.isDone();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationInterruptedException(subject);
+        }
     }
 
     /** Waits for the result, and throws what the reads threw. */

@@ -2,6 +2,7 @@
 package io.quorate.observe;
 
 import io.quorate.internal.admin.ClientFailures;
+import io.quorate.internal.admin.TlsGreeting;
 import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import java.io.IOException;

@@ -82,6 +82,10 @@ class FindingsDocumentedTest {
                             259_200_000L, 2_592_000_000L, RetentionOverridden.Kind.CLUSTER_BELOW_FILE),
                     List.of(1, 2))),
             new DefaultsIgnored(Map.of(2, List.of("log.retention.ms", "num.replica.fetchers"))),
+            new ExpiringCertificates(
+                    Map.of(1, Clusters.NOW.plusSeconds(3600), 2, Clusters.NOW.minusSeconds(60)), Clusters.NOW),
+            new UnreadCertificates(
+                    List.of(new Gap("certificate of broker 3", Gap.Kind.FAILED, "no TLS handshake with kafka-3:9093"))),
             new SettingFinding.UpgradeUnfinished(1, 2),
             new TieredStorageFinding.UploadsBehind(List.of(new TieredPartition(
                     ORDERS.get(0),

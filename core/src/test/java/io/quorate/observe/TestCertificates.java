@@ -7,12 +7,13 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
 /** An authority and certificates from the JDK's keytool, as PKCS12 files named after their aliases, and {@code ca.pem}. */
-final class TestCertificates {
+public final class TestCertificates {
     static final String PASSWORD = "store-s3cret";
 
     private TestCertificates() {}
@@ -25,10 +26,7 @@ final class TestCertificates {
         char[] password = PASSWORD.toCharArray();
         KeyStore all = KeyStore.getInstance(directory.resolve("all").toFile(), password);
         for (String alias : List.of("good", "expired", "elsewhere")) {
-            KeyStore one = KeyStore.getInstance("PKCS12");
-            one.load(null, null);
-            one.setKeyEntry(alias, all.getKey(alias, password), password, all.getCertificateChain(alias));
-            store(one, directory.resolve(alias));
+            extract(directory, alias);
         }
         for (String type : List.of("JKS", "PKCS12")) {
             KeyStore trust = KeyStore.getInstance(type);
@@ -41,6 +39,28 @@ final class TestCertificates {
         Files.writeString(
                 directory.resolve("ca.pem"),
                 "-----BEGIN CERTIFICATE-----\n" + encoded + "\n-----END CERTIFICATE-----\n");
+    }
+
+    /** Adds a keystore with the names of {@code good}, so that a broker accepts one in place of the other. */
+    static void writeLikeGood(Path directory, String alias, String validity) throws Exception {
+        keytool(directory, alias + " -signer ca -dname CN=good -ext san=ip:127.0.0.1 " + validity);
+        extract(directory, alias);
+    }
+
+    /** A self-signed certificate that is valid from now on. */
+    public static X509Certificate validFor(Path directory, int days) throws Exception {
+        keytool(directory, "days" + days + " -dname CN=node -validity " + days);
+        return (X509Certificate) KeyStore.getInstance(directory.resolve("all").toFile(), PASSWORD.toCharArray())
+                .getCertificate("days" + days);
+    }
+
+    private static void extract(Path directory, String alias) throws Exception {
+        char[] password = PASSWORD.toCharArray();
+        KeyStore all = KeyStore.getInstance(directory.resolve("all").toFile(), password);
+        KeyStore one = KeyStore.getInstance("PKCS12");
+        one.load(null, null);
+        one.setKeyEntry(alias, all.getKey(alias, password), password, all.getCertificateChain(alias));
+        store(one, directory.resolve(alias));
     }
 
     private static void store(KeyStore store, Path file) throws Exception {

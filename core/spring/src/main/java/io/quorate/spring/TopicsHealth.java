@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import io.quorate.health.ExpiringCertificates;
 import io.quorate.health.SightFinding;
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.monitor.HealthMonitor;
@@ -36,8 +37,15 @@ record TopicsHealth(TopicReadiness.Status status, String reason) {
                     answer.reason() + diagnosis(monitor, answer.reason()));
         }
         return monitor.topicReadiness()
-                .map(topics -> new TopicsHealth(topics.status(), topics.reason()))
+                .map(topics -> new TopicsHealth(topics.status(), topics.reason() + certificates(monitor)))
                 .orElse(new TopicsHealth(TopicReadiness.Status.UP, answer.reason()));
+    }
+
+    private static String certificates(HealthMonitor monitor) {
+        return monitor.latest()
+                .flatMap(snapshot -> snapshot.health().finding(ExpiringCertificates.class))
+                .map(finding -> ". " + finding.message())
+                .orElse("");
     }
 
     /** From the monitor's own diagnosis of an outage, so that a request opens no connection. The reason of a stale snapshot lacks the cause. */

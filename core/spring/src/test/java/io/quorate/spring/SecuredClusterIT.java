@@ -3,11 +3,16 @@ package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.health.TopicReadiness;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
+import io.quorate.time.Time;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.types.Password;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -79,6 +84,34 @@ class SecuredClusterIT {
                                 "quorate.topics.returns.partitions: 1")
                         .refusal())
                 .contains("the SSL bundle of spring.kafka.producer.ssl.bundle");
+    }
+
+    @Test
+    void anExpiredCertificateIsNamedAndLeavesTheApplicationUp() {
+        Time later = new Time() {
+            @Override
+            public Instant now() {
+                return Time.system().now().plus(Duration.ofDays(400));
+            }
+
+            @Override
+            public long nanos() {
+                return Time.system().nanos();
+            }
+
+            @Override
+            public void sleep(Duration duration) throws InterruptedException {
+                Time.system().sleep(duration);
+            }
+        };
+        try (HealthMonitor monitor = HealthMonitor.builder(KAFKA.cluster().clientConfig())
+                .topics(Set.of())
+                .withoutGroups()
+                .time(later)
+                .start()) {
+            Application.await(() -> TopicsHealth.of(monitor).reason().contains("certificate of broker 1 expired"));
+            assertThat(TopicsHealth.of(monitor).status()).isEqualTo(TopicReadiness.Status.UP);
+        }
     }
 
     private static void isUp(Application application) {

@@ -15,6 +15,7 @@ import io.quorate.health.probe.ProbeReport;
 import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.BrokerCertificates;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.PollingAdmin;
@@ -24,6 +25,7 @@ import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.observe.TieredStorage;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -180,6 +182,11 @@ final class AdminSource implements ClusterSource {
         return scope.isWhole()
                 ? TieredStorage.using(admin.get(), callTimeout, scope.time()).observe(state)
                 : ClusterSource.notAsked("uploads");
+    }
+
+    @Override
+    public Optional<Supplier<Observed<Map<Integer, X509Certificate>>>> certificates(ClusterState state) {
+        return BrokerCertificates.of(admin.get(), callTimeout).map(reader -> () -> reader.read(state));
     }
 
     @Override

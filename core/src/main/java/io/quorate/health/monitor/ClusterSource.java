@@ -9,12 +9,14 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.health.probe.ProbeReport;
 import io.quorate.observe.Section;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** Where a monitor looks. Each call throws if nobody answers. */
@@ -45,6 +47,11 @@ interface ClusterSource extends AutoCloseable {
     Observed<List<OpenTransaction>> transactions(ClusterState state);
 
     Observed<List<TieredPartition>> tieredStorage(ClusterState state);
+
+    /** A read of the brokers' certificates that another thread may run; empty without TLS. */
+    default Optional<Supplier<Observed<Map<Integer, X509Certificate>>>> certificates(ClusterState state) {
+        return Optional.empty();
+    }
 
     static <T> Observed<T> notAsked(String subject) {
         return Observed.unavailable(new Gap(subject, Gap.Kind.NOT_ASKED, "disabled in this monitor"));

@@ -279,6 +279,7 @@ public final class HealthMonitor implements AutoCloseable {
                 LOGGER.warn("The health monitor was interrupted and has stopped.");
             }
         } finally {
+            cycle.stopBackgroundReads();
             // An interrupted thread could not wait for its client to close.
             Thread.interrupted();
             source.close();

@@ -3,6 +3,7 @@ package io.quorate.health.monitor;
 
 import io.quorate.group.ConsumerGroups;
 import io.quorate.health.ClusterHealth;
+import io.quorate.health.ExpiringCertificates;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthSection;
 import io.quorate.health.HealthStatus;
@@ -36,8 +37,10 @@ public final class HealthMonitorBuilder {
     private Duration ofConfigs = Duration.ofMinutes(5);
     private Duration ofLogDirs = Duration.ofMinutes(1);
     private @Nullable HealthPolicy policy;
-    private Predicate<ClusterHealth> readyWhile =
-            health -> health.status() == HealthStatus.HEALTHY || health.status() == HealthStatus.DEGRADED;
+    private Predicate<ClusterHealth> readyWhile = health -> health.findings().stream()
+            .allMatch(finding -> finding instanceof ExpiringCertificates
+                    || finding.status() == HealthStatus.HEALTHY
+                    || finding.status() == HealthStatus.DEGRADED);
     private @Nullable Predicate<String> groups = groupId -> true;
     private Predicate<String> readCommitted = groupId -> false;
     private @Nullable BrokerProbe probe;
@@ -141,7 +144,7 @@ public final class HealthMonitorBuilder {
 
     /**
      * Sets the condition for {@link HealthMonitor#readiness}. By default, a cluster is ready if it is healthy or degraded (working with a
-     * reduced safety margin).
+     * reduced safety margin). The default ignores {@link ExpiringCertificates}, because a running application keeps its open connections.
      *
      * @param goodEnough tests the health of the last snapshot
      * @return this builder

@@ -42,6 +42,7 @@ final class MonitorCycle {
     private final ThrottleRefresh throttles;
     private final ConfigsOnChange onChange;
     private final SilentBrokers silentBrokers;
+    private final CertificateWatch certificates;
     private final GroupWindows windows = new GroupWindows();
     private final StateDiffer states = new StateDiffer();
     private final GroupDiffer groups = new GroupDiffer();
@@ -68,6 +69,7 @@ final class MonitorCycle {
         this.throttles = new ThrottleRefresh(source, sections);
         this.onChange = new ConfigsOnChange(source, sections);
         this.silentBrokers = new SilentBrokers(source, settings.interval());
+        this.certificates = new CertificateWatch(source::certificates);
         this.transactions = new PartitionSurvey<>(
                 "transactions",
                 source::transactions,
@@ -113,6 +115,10 @@ final class MonitorCycle {
         boolean responds = source.responds();
         rejected &= responds;
         return responds && !rejected;
+    }
+
+    void stopBackgroundReads() {
+        certificates.close();
     }
 
     MonitorCounters counters(long listenerFailures) {
@@ -171,6 +177,7 @@ final class MonitorCycle {
         }
         tiered.refresh(state, health.status(), at);
         health = check.extend(health, transactions.last(), tiered.last());
+        health = certificates.addTo(health, state, at);
         HealthSnapshot.Builder snapshot = HealthSnapshot.builder(health, at)
                 .number(looks)
                 .state(state)

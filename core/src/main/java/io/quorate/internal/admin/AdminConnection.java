@@ -42,7 +42,7 @@ final class AdminConnection implements InvocationHandler {
     final ZooKeeperProbe probe;
     final ZooKeeperGuard guard;
 
-    private final Map<String, Object> resolved;
+    final Map<String, Object> resolved;
     private final Function<Map<String, Object>, Admin> factory;
     private final List<WatchedAdmin> clients = new CopyOnWriteArrayList<>();
     /** The client for the requests that this thread makes within {@link #send}. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.observe;
+package io.quorate.internal.admin;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -8,11 +8,13 @@ import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -23,25 +25,42 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a listener shows in a TLS handshake: its certificates, and whether it asks for the client's. A failed handshake reveals
- * neither. This one verifies nothing, so it presents no certificate and sends no data; it only explains a failure.
+ * neither. This one verifies nothing, so it presents no certificate and sends no data; what it sees is only reported, never trusted.
  */
-final class TlsGreeting implements X509TrustManager, X509KeyManager {
+public final class TlsGreeting implements X509TrustManager, X509KeyManager {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
     private List<X509Certificate> chain = List.of();
     private boolean asksForCertificate;
 
+    /** The connection to close as soon as the certificates have arrived. */
+    private @Nullable SocketChannel toAbandon;
+
     private TlsGreeting() {}
 
     /** Offers the given cipher suites, or else Java's defaults. */
-    static TlsGreeting of(InetSocketAddress address, Duration timeout, String... cipherSuites) {
-        ProbeChannel.Limit limit = ProbeChannel.Limit.of(timeout);
+    public static TlsGreeting of(InetSocketAddress address, Duration timeout, String... cipherSuites) {
+        return read(address, timeout, false, cipherSuites);
+    }
+
+    /**
+     * The listener's certificate. The connection is closed in the middle of the handshake and without an alert, which a broker counts as
+     * a disconnect. With mutual TLS, it would count the rest of the handshake as a failed authentication.
+     */
+    static Optional<X509Certificate> certificate(InetSocketAddress address, Duration timeout, String... cipherSuites) {
+        return read(address, timeout, true, cipherSuites).chain.stream().findFirst();
+    }
+
+    private static TlsGreeting read(
+            InetSocketAddress address, Duration timeout, boolean abandon, String... cipherSuites) {
+        Deadline limit = Deadline.after(timeout);
         TlsGreeting greeting = new TlsGreeting();
         // Unlike a plain socket, that of a channel closes when its thread is interrupted.
         try (SocketChannel channel = SocketChannel.open()) {
-            channel.socket().connect(address, limit.millisLeft());
-            channel.socket().setSoTimeout(limit.millisLeft());
+            greeting.toAbandon = abandon ? channel : null;
+            channel.socket().connect(address, millisLeft(limit));
+            channel.socket().setSoTimeout(millisLeft(limit));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[] {greeting}, new TrustManager[] {greeting}, null);
             Socket tls = context.getSocketFactory()
@@ -57,17 +76,22 @@ final class TlsGreeting implements X509TrustManager, X509KeyManager {
         }
     }
 
+    /** A socket takes zero for no limit. */
+    private static int millisLeft(Deadline limit) {
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.left().toMillis()));
+    }
+
     /** The listener's certificate first; empty if it showed none. */
-    List<X509Certificate> chain() {
+    public List<X509Certificate> chain() {
         return chain;
     }
 
-    boolean asksForCertificate() {
+    public boolean asksForCertificate() {
         return asksForCertificate;
     }
 
     /** The hosts that the certificate is for, or else its subject. */
-    List<String> names() {
+    public List<String> names() {
         X509Certificate own = chain.get(0);
         List<String> subject = List.of(own.getSubjectX500Principal().getName());
         try {
@@ -85,8 +109,15 @@ final class TlsGreeting implements X509TrustManager, X509KeyManager {
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] shown, String authType) {
+    public void checkServerTrusted(X509Certificate[] shown, String authType) throws CertificateException {
         chain = List.of(shown);
+        if (toAbandon != null) {
+            try {
+                toAbandon.close();
+            } catch (IOException e) {
+                throw new CertificateException(e);
+            }
+        }
     }
 
     @Override

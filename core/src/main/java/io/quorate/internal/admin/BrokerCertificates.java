@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import io.quorate.cluster.Broker;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Endpoint;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.error.OperationInterruptedException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigDef;
+
+/**
+ * Reads the certificates that brokers present on a client's listener. It opens new connections, because an open connection and a resumed
+ * TLS session both keep the certificate with which they began. Thread-safe.
+ */
+public final class BrokerCertificates {
+    private static final String SUITES = "ssl.cipher.suites";
+    private static final int THREADS = 16;
+
+    /** The most that a frozen broker adds to a health check. A read takes two round trips. */
+    private static final Duration LONGEST = Duration.ofSeconds(5);
+
+    private final String[] cipherSuites;
+    private final Duration timeout;
+
+    private BrokerCertificates(Map<String, Object> settings, Duration callTimeout) {
+        List<?> suites = (List<?>) ConfigDef.parseType(SUITES, settings.getOrDefault(SUITES, ""), ConfigDef.Type.LIST);
+        this.cipherSuites = suites.stream().map(String::valueOf).toArray(String[]::new);
+        this.timeout = Collections.min(List.of(callTimeout, LONGEST));
+    }
+
+    /** Empty without TLS, and for an application's own client, which does not expose its protocol. */
+    public static Optional<BrokerCertificates> of(Admin admin, Duration callTimeout) {
+        return AdminConnection.of(admin)
+                .map(connection -> connection.resolved)
+                .filter(BootstrapCheck::usesTls)
+                .map(settings -> new BrokerCertificates(settings, callTimeout));
+    }
+
+    /** The certificates of the online brokers by node id, with a gap for each that presented none. */
+    public Observed<Map<Integer, X509Certificate>> read(ClusterState state) {
+        List<Broker> brokers = state.brokers().orElse(List.of()).stream()
+                .filter(Broker::isOnline)
+                .toList();
+        List<Callable<X509Certificate>> reads = new ArrayList<>();
+        brokers.forEach(broker -> reads.add(() -> presentedAt(broker.endpoint())));
+        Map<Integer, X509Certificate> found = new TreeMap<>();
+        List<Gap> gaps = new ArrayList<>();
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS, Background::thread);
+        try {
+            List<Future<X509Certificate>> results = threads.invokeAll(reads, timeout.toMillis(), TimeUnit.MILLISECONDS);
+            for (int i = 0; i < brokers.size(); i++) {
+                Broker broker = brokers.get(i);
+                try {
+                    found.put(broker.nodeId(), results.get(i).get());
+                } catch (ExecutionException | CancellationException e) {
+                    gaps.add(new Gap(
+                            "certificate of broker " + broker.nodeId(),
+                            Gap.Kind.FAILED,
+                            "no TLS handshake with " + Addresses.format(broker.endpoint())));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperationInterruptedException("the brokers' certificates");
+        } finally {
+            threads.shutdownNow();
+        }
+        return Observed.of(found, gaps);
+    }
+
+    private X509Certificate presentedAt(Endpoint endpoint) throws UnknownHostException {
+        InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
+        return Stream.of(addresses)
+                .map(address -> new InetSocketAddress(address, endpoint.port()))
+                .flatMap(address ->
+                        TlsGreeting.certificate(address, timeout.dividedBy(addresses.length), cipherSuites).stream())
+                .findFirst()
+                .orElseThrow();
+    }
+}
