@@ -52,6 +52,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     IntFunction<Optional<Double>> brokerState = nodeId -> Optional.empty();
     IntFunction<List<String>> log = nodeId -> List.of();
+    Optional<IntFunction<List<String>>> errors = Optional.empty();
     boolean keepsSettings = true;
     boolean readsFiles = true;
 
@@ -204,6 +205,12 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         return broken.contains(nodeId)
                 ? Observed.present(List.of("ERROR Exiting Kafka due to fatal exception", "a.ConfigException: too new"))
                 : BrokerLifecycle.super.serverLog(nodeId);
+    }
+
+    @Override
+    public Observed<List<String>> loggedErrors(int nodeId) {
+        return errors.map(lines -> Observed.present(List.copyOf(lines.apply(nodeId))))
+                .orElseGet(() -> BrokerLifecycle.super.loggedErrors(nodeId));
     }
 
     @Override

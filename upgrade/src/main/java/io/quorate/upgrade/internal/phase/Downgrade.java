@@ -141,15 +141,32 @@ public final class Downgrade {
                 .orElse(false);
     }
 
-    /** Comes before every required read of a rollback, because the run may have broken the listener that those reads use. */
+    /** Comes before every required read of a rollback, because the run may have broken the quorum, or the listener that those reads use. */
     void restoreLockedNodes() {
         RunJournal journal = context.journal();
         if (journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
                 && !hasBegunFinalization(journal)
                 && !journal.hasBegun(Action.MIGRATION)) {
-            roll(before(context.plan(), journal))
-                    .ifPresent(back -> NodeRoller.restoreLockedNodes(context, back, verifier));
+            roll(before(context.plan(), journal)).ifPresent(back -> {
+                NodeRoller.restoreQuorum(context, back, verifier, () -> requirePossible(back));
+                NodeRoller.restoreLockedNodes(context, back, verifier);
+            });
         }
+    }
+
+    /** Brokers report the feature levels and their configs without a quorum. */
+    private void requirePossible(Roll back) {
+        if (context.plan().request().target().isPresent()) {
+            ClusterState state =
+                    new RequiredReads(context).state("the finalized features", seen -> List.of(seen.features()));
+            if (!available(context.plan(), context.journal(), Optional.of(state))
+                    .equals(before(context.plan(), context.journal()))) {
+                throw new RunStoppedException(
+                        Outcome.BLOCKED,
+                        "There is no active controller, and feature levels were raised outside this run, so the previous release may not start. Restore the controllers' settings by hand.");
+            }
+        }
+        new RollbackRetention(context, back).require();
     }
 
     void run() {

@@ -99,6 +99,7 @@ final class NodeReadiness {
             agreed = poll.missing().isEmpty() ? agreed + 1 : 0;
             if (agreed == 0 && reported.isDue(REPORT_INTERVAL)) {
                 report(steps, poll);
+                new LostQuorum(context).endIfLost(roll, steps);
             }
             boolean isBack = agreed >= polling.agreeing();
             boolean isBlind = isBlind(poll);

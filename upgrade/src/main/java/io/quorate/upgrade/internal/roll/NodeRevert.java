@@ -16,6 +16,7 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.NodeStage;
 import io.quorate.upgrade.state.RunPhase;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +69,90 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
         new RunClaims(context).recover(NodeRoller.ids(updated), () -> revertLocked(back, updated));
     }
 
+    /** Returns why a blocked roll ends, after restoring every changed controller if the quorum is lost or has failed to elect one of them. */
+    RunStoppedException ofControllers(Roll roll, RunStoppedException blocked, boolean hasFailedElection) {
+        LostQuorum quorum = new LostQuorum(context);
+        Optional<Roll> back = context.update().revert(context, roll);
+        if (back.isEmpty()) {
+            return blocked;
+        }
+        List<String> reasons =
+                new ArrayList<>(List.of(hasFailedElection ? blocked.reasons().get(0) : LostQuorum.REASON));
+        try {
+            List<String> restored = ofLostQuorum(back.get(), () -> {});
+            if (restored.isEmpty() && !(hasFailedElection && quorum.hasNoOtherCause())) {
+                return blocked;
+            }
+            reasons.addAll(restored);
+            List<NodeStep> rest = quorum.suspects(roll);
+            for (NodeStep step : rest) {
+                context.tracker().failed(step.nodeId(), "other nodes may be unable to connect to it");
+                new RunClaims(context).recover(Set.of(step.nodeId()), () -> {
+                    if (!revert(roll, back.get(), List.of(step), reasons)) {
+                        throw new RunStoppedException(Outcome.BLOCKED, "Fix that, then call rollBack(plan).");
+                    }
+                });
+            }
+        } catch (RunStoppedException stopped) {
+            reasons.addAll(stopped.reasons());
+            return new RunStoppedException(stopped.outcome(), reasons);
+        }
+        reasons.add(
+                "Check that every node can connect to a controller with those settings: all must trust a new certificate authority first. "
+                        + REMEDY + " To undo the whole run, call rollBack(plan).");
+        return new RunStoppedException(Outcome.BLOCKED, reasons);
+    }
+
+    /** Restores changed controllers one at a time, for as long as there is no quorum, and so no gate. Returns a sentence for each. */
+    List<String> ofLostQuorum(Roll back, Runnable precondition) {
+        LostQuorum quorum = new LostQuorum(context);
+        List<NodeStep> suspects = new ArrayList<>(quorum.suspects(back));
+        if (suspects.stream().noneMatch(step -> context.status(step.nodeId()).isRunning()) || !quorum.isSeen()) {
+            return List.of();
+        }
+        Set<Integer> stopped = Set.copyOf(context.stoppedNodes());
+        suspects.sort(Comparator.comparing((NodeStep step) -> !stopped.contains(step.nodeId()))
+                .thenComparing(step -> step.role().isBroker()));
+        List<NodeStep> restored = new ArrayList<>();
+        new RunClaims(context).recover(NodeRoller.ids(suspects), () -> {
+            try {
+                startInterrupted(quorum, back);
+                while (restored.size() < suspects.size() && quorum.persists()) {
+                    if (restored.isEmpty()) {
+                        precondition.run();
+                    }
+                    NodeStep step = suspects.get(restored.size());
+                    context.tracker()
+                            .warn("There is no active controller, so node " + step.nodeId()
+                                    + " is restored without the checks before a stop.");
+                    context.tracker().failed(step.nodeId(), LostQuorum.REASON);
+                    restart(context.plan().rolls().get(0), back, step.nodeId());
+                    restored.add(step);
+                    startInterrupted(quorum, back);
+                }
+                if (!restored.isEmpty()) {
+                    new NodeReadiness(context, back, outOfSyncBefore, new RecentPolls(context)).await(restored);
+                }
+            } catch (NodeFailedException e) {
+                throw new RunStoppedException(
+                        Outcome.BLOCKED,
+                        List.of(
+                                "Restoring a controller failed: " + e.getMessage(),
+                                "Fix that, then call rollBack(plan)."));
+            }
+        });
+        return restored.stream().map(step -> record(back, step.nodeId())).toList();
+    }
+
+    /** A killed run may have left a sound voter down, and a combined node exits if it cannot register within a minute. */
+    private void startInterrupted(LostQuorum quorum, Roll back) {
+        Set<Integer> sound = context.journal().interrupted();
+        sound.retainAll(quorum.controllers());
+        sound.removeAll(NodeRoller.ids(quorum.suspects(back)));
+        sound.stream().filter(node -> context.status(node).isStopped()).forEach(node -> new HostWait(context, node)
+                .start());
+    }
+
     private void revertLocked(Roll back, List<NodeStep> updated) {
         List<String> reasons = new ArrayList<>();
         if (!revert(context.plan().rolls().get(0), back, updated, reasons)) {
@@ -117,15 +202,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             for (NodeStep step : restorable) {
                 int node = step.nodeId();
                 if (unsafe.isEmpty() || context.status(node).isStopped()) {
-                    context.journal()
-                            .intend(
-                                    Action.BACK_OUT,
-                                    RunJournal.restartKey(roll.purpose().name(), node),
-                                    Map.of());
-                    context.tracker().node(node, NodeStage.WAITING, "restoring its previous release and settings");
-                    NodeRestart restart = new NodeRestart(context, back, node);
-                    restart.intend();
-                    restart.perform();
+                    restart(roll, back, node);
                     reverted.add(step);
                 }
             }
@@ -138,6 +215,15 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
         }
         reverted.forEach(step -> reasons.add(record(back, step.nodeId())));
         return unsafe.isEmpty();
+    }
+
+    private void restart(Roll roll, Roll back, int node) {
+        context.journal()
+                .intend(Action.BACK_OUT, RunJournal.restartKey(roll.purpose().name(), node), Map.of());
+        context.tracker().node(node, NodeStage.WAITING, "restoring its previous release and settings");
+        NodeRestart restart = new NodeRestart(context, back, node);
+        restart.intend();
+        restart.perform();
     }
 
     private String record(Roll back, int nodeId) {

@@ -35,7 +35,7 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>{@link PreStopCheck}: several polls agree that the nodes may stop, the other nodes show {@link SignsOfLife}, and no topic is hidden.
  *   <li>The run claims the nodes, they pass the {@link NextStartCheck}, the journal records which processes will be stopped, and a last poll confirms the decision.
  *   <li>{@link NodeRestart}: stop, {@link PostStopCheck}, install and configure, start.
- *   <li>{@link NodeReadiness}: the new process is alive and in every ISR. If it cannot run, {@link NodeRevert} restores the node. It must report the new settings, and pass the {@link ClusterDefaultsCheck}.
+ *   <li>{@link NodeReadiness}: the new process is alive and in every ISR. If it cannot run, {@link NodeRevert} restores the node. It must report the new settings, and pass the {@link ClusterDefaultsCheck} and {@link ControllerCertificates}.
  *   <li>{@link PreferredLeaderElection}: the nodes lead their partitions again, and pass the {@link FollowerCheck}.
  *   <li>The cool-down, and the {@link Soak} for the first node of a role.
  *   <li>{@link Verifier}: committed offsets and the canary topic.
@@ -50,6 +50,10 @@ public final class NodeRoller {
     private final CanaryPauses pauses;
     private final Verifier verifier;
     private final String name;
+    private final ControllerCertificates certificates;
+
+    /** The check after the current stop, if its election tests a new certificate authority. */
+    private Optional<PostStopCheck> election = Optional.empty();
 
     /** The sizes of each broker's logs before its stop. */
     private final Map<Integer, Map<TopicPartition, Long>> logSizes = new HashMap<>();
@@ -61,6 +65,7 @@ public final class NodeRoller {
         this.preStop = new PreStopCheck(context, polls);
         this.pauses = new CanaryPauses(context, roll);
         this.verifier = verifier;
+        this.certificates = new ControllerCertificates(context, roll);
         this.name = roll.purpose().name();
     }
 
@@ -69,19 +74,44 @@ public final class NodeRoller {
         new NodeRevert(context, verifier.outOfSyncBefore()).ofLockedNodes(back);
     }
 
+    /** Rolls back controllers until a quorum that their settings broke has returned. The precondition runs before the first stop. */
+    public static void restoreQuorum(RunContext context, Roll back, Verifier verifier, Runnable precondition) {
+        new NodeRevert(context, verifier.outOfSyncBefore())
+                .ofLostQuorum(back, precondition)
+                .forEach(context.tracker()::note);
+    }
+
     /** Restarts every node of the roll, except those in {@code skipped} and those that the journal records as done. */
     public void run(Set<Integer> skipped) {
+        try {
+            restartAll(skipped);
+        } catch (RunStoppedException stopped) {
+            if (stopped.outcome() != Outcome.BLOCKED || !LostQuorum.isForward(roll)) {
+                throw stopped;
+            }
+            throw new NodeRevert(context, verifier.outOfSyncBefore())
+                    .ofControllers(
+                            roll,
+                            stopped,
+                            election.filter(PostStopCheck::hasFailedElection).isPresent());
+        }
+    }
+
+    private void restartAll(Set<Integer> skipped) {
         Set<Integer> all = ids(roll.steps());
         Set<Integer> done = new TreeSet<>(skipped);
         RestartHistory history = new RestartHistory(context, roll);
         roll.steps().stream().filter(history::isDone).forEach(step -> done.add(step.nodeId()));
         context.tracker().begin(all, done);
         resume(history.interrupted(done), done);
+        new LostQuorum(context).endIfLost(roll, List.of());
         pauses.record();
         pauses.awaitApprovals();
         while (!done.containsAll(all)) {
             context.signals().safePoint(context.tracker());
-            PreStopCheck.Admitted admitted = preStop.await(roll, done);
+            Set<Integer> notNext = new TreeSet<>(done);
+            notNext.addAll(certificates.deferred());
+            PreStopCheck.Admitted admitted = preStop.await(roll, notNext);
             Wave wave = admitted.wave();
             new VisibilityGuard(context).requireToStop(wave);
             Optional<HeldClaim> claimed = new RunClaims(context).toRestart(wave.nodeIds());
@@ -122,6 +152,8 @@ public final class NodeRoller {
         }
         RunClaims.require(claim);
         Instant began = context.time().now();
+        election = certificates.deferred().isEmpty() ? Optional.empty() : Optional.of(last.exit());
+        election.ifPresent(check -> check.watchElection(certificates.rejectionFromNow()));
         stopUpdateAndStart(wave.steps(), last.exit(), claim);
         complete(wave.steps(), began, soak);
         return true;
@@ -168,6 +200,7 @@ public final class NodeRoller {
             steps.forEach(new NextStartCheck(context, roll)::afterStart);
             steps.forEach(this::requireSettings);
             steps.forEach(new ClusterDefaultsCheck(context, roll)::afterStart);
+            steps.forEach(step -> certificates.afterStart(step, state));
             ready = context.time().now();
             List<FollowerCheck> followers = withFollowers(steps)
                     .map(step -> new FollowerCheck(

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * The poll right after a stop, when the node is down and nothing is replaced yet. Another node may have died since the last poll, and
@@ -38,6 +39,8 @@ final class PostStopCheck {
     private final RunContext context;
     private final Optional<ClusterState> before;
     private final Set<Integer> wave;
+    private volatile boolean hasFailedElection;
+    private Supplier<Optional<String>> rejection = Optional::empty;
 
     private PostStopCheck(RunContext context, Optional<ClusterState> before, Set<Integer> wave) {
         this.context = context;
@@ -53,6 +56,16 @@ final class PostStopCheck {
     /** For nodes that are stopped together, after a last poll. */
     static PostStopCheck of(RunContext context, ClusterState before, Set<Integer> wave) {
         return new PostStopCheck(context, Optional.of(before), Set.copyOf(wave));
+    }
+
+    /** Makes it a loss if a voter has rejected another, even though a leader was elected. Call it before the stop. */
+    void watchElection(Supplier<Optional<String>> rejected) {
+        rejection = rejected;
+    }
+
+    /** Whether that happened, or the brokers responded to the last poll and found no active controller. */
+    boolean hasFailedElection() {
+        return hasFailedElection;
     }
 
     /** Why a stopped node must be started as it was, and what to do then. */
@@ -95,6 +108,12 @@ final class PostStopCheck {
         }
 
         Optional<Loss> poll() {
+            Optional<String> rejected = rejection.get();
+            if (rejected.isPresent()) {
+                isFinal = true;
+                hasFailedElection = true;
+                return Optional.of(new Loss(rejected.get(), "Call rollBack(plan)."));
+            }
             List<Gap> gaps = new ArrayList<>();
             Optional<String> quorum = Optional.empty();
             try {
@@ -113,6 +132,7 @@ final class PostStopCheck {
                 gaps.add(e.gap());
             }
             Optional<Gap> denied = RunStoppedException.denial(gaps);
+            hasFailedElection = quorum.isPresent() && denied.isEmpty();
             if (denied.isPresent()) {
                 isFinal = true;
                 return Optional.of(

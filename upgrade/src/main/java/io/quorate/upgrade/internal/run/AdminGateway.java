@@ -280,6 +280,11 @@ public final class AdminGateway implements ClusterGateway {
                 .map(AdminErrors::reason);
     }
 
+    @Override
+    public Optional<ListenerCertificate> certificate(Endpoint listener) {
+        return ListenerCertificate.read(listener);
+    }
+
     private static Optional<KafkaException> probe(AdminCalls calls, int brokerId) {
         return calls.withoutRetries()
                 .configs()

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
@@ -113,6 +114,11 @@ public interface ClusterGateway {
 
     /** The error, if this broker's authorizer does not let the run describe its configs. */
     default Optional<String> denial(int brokerId, Duration limit) {
+        return Optional.empty();
+    }
+
+    /** The certificate of a TLS listener; empty if it cannot be reached. */
+    default Optional<ListenerCertificate> certificate(Endpoint listener) {
         return Optional.empty();
     }
 

@@ -164,6 +164,9 @@ public final class RunJournal {
             interrupted.add(nodeOf(key(record)));
             // A node is restarted again if it has lost what the roll gave it.
             results.remove(key(Action.TURN, record.value("of")));
+        } else if (action.equals(Action.BACK_OUT.name())) {
+            // A controller can be reverted after its restart was complete.
+            results.remove(key(Action.TURN, record.value("of")));
         } else if (action.equals(Action.SWAP.name())) {
             // An update and its revert undo each other.
             int node = nodeOf(key(record));

@@ -1,0 +1,288 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.quorate.cluster.ControllerEndpoint;
+import io.quorate.cluster.Endpoint;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.ListenerCertificate;
+import io.quorate.upgrade.lifecycle.SwapOrder;
+import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Controllers that can call the others, and that nobody can call. An election needs a majority of sound ones. */
+class LostQuorumTest {
+    private static final String KEYSTORE = "ssl.keystore.location";
+    private static final Set<String> REJECTED = Set.of("untrusted", "wrong-name", "expired");
+
+    @ParameterizedTest
+    @CsvSource({
+        "CONTROLLER,3,STOP_INSTALL_START",
+        "CONTROLLER,5,STOP_INSTALL_START",
+        "COMBINED,3,STOP_INSTALL_START",
+        "CONTROLLER,3,INSTALL_STOP_START"
+    })
+    void theRunRestoresAQuorumThatItBroke(NodeRole role, int voters, SwapOrder order) {
+        Scene scene = new Scene(role, voters);
+        scene.simulation = scene.simulation.with(order);
+        scene.reachesControllers = false;
+
+        assertThat(scene.start("untrusted").describe()).contains("BLOCKED", "no active controller");
+
+        scene.assertRestored();
+        assertThat(Duration.ofNanos(scene.cluster.nanos())).isLessThan(Duration.ofMinutes(8));
+        assertThat(scene.start("renewed").outcome()).isEqualTo(Outcome.FINISHED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CONTROLLER,3,untrusted,1",
+        "CONTROLLER,5,untrusted,2",
+        "COMBINED,3,untrusted,1",
+        "CONTROLLER,5,wrong-name,1",
+        "COMBINED,3,expired,1"
+    })
+    void aFaultOfReachableControllersStaysInTheMinority(NodeRole role, int voters, String keystore, int affected) {
+        Scene scene = new Scene(role, voters);
+
+        assertThat(scene.start(keystore).describe()).contains("BLOCKED").doesNotContain("without the checks");
+
+        assertThat(scene.everRejected).hasSize(affected);
+        scene.assertRestored();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTrustedNewAuthorityCostsNoRestartAndNoWarning(boolean reachesControllers) {
+        Scene scene = new Scene(NodeRole.COMBINED, 3);
+        scene.reachesControllers = reachesControllers;
+
+        UpgradeResult result = scene.start("renewed");
+
+        assertThat(result.outcome()).isEqualTo(Outcome.FINISHED);
+        assertThat(result.warnings())
+                .isEqualTo(
+                        new Scene(NodeRole.COMBINED, 3).start("same-authority").warnings());
+        assertThat(scene.cluster.nodes.values()).allMatch(node -> node.starts == 2);
+        assertThat(scene.handshakes).isLessThanOrEqualTo(reachesControllers ? 6 : 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void afterASuccessfulElectionOnlyANewRejectionInTheLogCounts(boolean isNew) {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        String error =
+                " ERROR [RaftManager id=3] Connection to node 2 (/127.0.0.1:9093) failed authentication due to: SSL handshake failed";
+        scene.simulation.lifecycle().errors =
+                Optional.of(node -> List.of((isNew && !scene.cluster.node(1).running ? "12:00" : "09:00") + error));
+
+        assertThat(scene.start("renewed").describe())
+                .contains(isNew ? "controller 3 rejects the new certificate of controller 2" : "FINISHED");
+        assertThat(scene.cluster.nodes.values()).allMatch(node -> node.loaded.containsKey(KEYSTORE) != isNew);
+        assertThat(scene.cluster.violations).isEmpty();
+    }
+
+    @Test
+    void aNameThatNoNodeChecksIsNoFault() {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        scene.set("ssl.endpoint.identification.algorithm", "");
+
+        assertThat(scene.start("unchecked-name").outcome()).isEqualTo(Outcome.FINISHED);
+    }
+
+    @Test
+    void aPlaintextListenerGetsNoHandshake() {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        scene.set("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,CLIENT:SSL");
+
+        assertThat(scene.start("renewed").outcome()).isEqualTo(Outcome.FINISHED);
+        assertThat(scene.handshakes).isZero();
+    }
+
+    @Test
+    void aCertificateThatWasReplacedInPlaceBlocksUntilItsRemedyIsFollowed() {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        UpgradePlan plan = UpgradePlanner.targeting(
+                        Simulation.careless(UpgradeRequest.restart()).build())
+                .plan(scene.simulation.survey());
+        scene.cluster.node(2).files.put(KEYSTORE, "expired");
+
+        assertThat(scene.run(coordinator -> coordinator.start(plan)).describe())
+                .contains("controller 2", "expired at", "stop that node");
+        assertThat(scene.run(coordinator -> coordinator.start(plan)).outcome()).isEqualTo(Outcome.BLOCKED);
+
+        scene.cluster.node(2).files.remove(KEYSTORE);
+        scene.cluster.node(2).running = false;
+        assertThat(scene.run(coordinator -> coordinator.start(plan)).outcome()).isEqualTo(Outcome.FINISHED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cut off", "partitioned", "denied", "dead voter", "unrelated key"})
+    void nothingIsStoppedWithoutEvidence(String cause) {
+        Scene scene = new Scene(cause.equals("unrelated key") ? NodeRole.COMBINED : NodeRole.CONTROLLER, 3);
+        scene.simulation.lifecycle().misfortune = node -> {
+            if (node == 1) {
+                scene.outage = cause;
+                scene.cluster.node(3).running = !cause.equals("dead voter");
+            }
+        };
+        UpgradePlan plan = scene.simulation.restart(cause.equals("unrelated key") ? "num.io.threads" : KEYSTORE, "9");
+
+        assertThat(scene.run(coordinator -> coordinator.start(plan)).outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(scene.run(coordinator -> coordinator.rollBack(plan)).outcome())
+                .isEqualTo(Outcome.BLOCKED);
+        assertThat(scene.cluster.node(2).starts).isEqualTo(2);
+    }
+
+    @Tag("sweep")
+    @ParameterizedTest
+    @CsvSource({"CONTROLLER,true", "COMBINED,true", "CONTROLLER,false"})
+    void aRunThatIsKilledAtAnyRecordIsRolledBackOrRepeated(NodeRole role, boolean rollsBack) {
+        for (int record = 3; record < 200; record++) {
+            Scene scene = new Scene(role, 3);
+            scene.reachesControllers = false;
+            Simulation whole = scene.simulation;
+            UpgradePlan plan = whole.restart(KEYSTORE, "untrusted");
+            KillingJournal journal = new KillingJournal(whole.journal(), record, KillingJournal.Moment.BEFORE);
+            scene.simulation = whole.with(journal);
+            if (catchThrowable(() -> assertThat(scene.run(coordinator -> coordinator.start(plan)))
+                            .isNotNull())
+                    == null) {
+                return;
+            }
+            assertThat(journal.hasSurvived()).isFalse();
+            scene.simulation = whole;
+
+            assertThat(scene.run(coordinator -> rollsBack ? coordinator.rollBack(plan) : coordinator.start(plan))
+                            .describe())
+                    .as("record %d", record)
+                    .contains(rollsBack ? "ROLLED_BACK" : "BLOCKED");
+            scene.assertRestored();
+        }
+    }
+
+    private static final class Scene {
+        final SimulatedCluster cluster = new SimulatedCluster(now -> elect());
+        final Set<Integer> everRejected = new TreeSet<>();
+        final List<SimulatedNode> voters = new ArrayList<>();
+        Simulation simulation = Simulation.of(cluster);
+        boolean reachesControllers = true;
+        String outage = "";
+        int handshakes;
+        int leader = 1;
+
+        Scene(NodeRole role, int count) {
+            for (int i = 0; i < count; i++) {
+                voters.add(cluster.add(role, Optional.empty(), Simulation.OLD));
+            }
+            for (int i = 0; i < 3 && !role.isBroker(); i++) {
+                simulation.addBroker(Simulation.OLD);
+            }
+            int last = cluster.nodes.size();
+            cluster.addPartition(List.of(last, last - 1, last - 2));
+            set("controller.listener.names", "CONTROLLER");
+            set("listener.security.protocol.map", "CONTROLLER:SSL");
+            cluster.details =
+                    state -> state.quorum(quorum(state.build().quorum().value().orElseThrow()));
+        }
+
+        void set(String key, String value) {
+            cluster.nodes.values().forEach(node -> {
+                node.files.put(key, value);
+                node.loaded.put(key, value);
+            });
+        }
+
+        private void elect() {
+            List<Integer> sound = new ArrayList<>();
+            for (SimulatedNode node : voters) {
+                if (REJECTED.contains(node.loaded.getOrDefault(KEYSTORE, ""))) {
+                    everRejected.add(node.nodeId);
+                } else if (node.isCaughtUp(cluster.nanos())) {
+                    sound.add(node.nodeId);
+                }
+            }
+            if (!sound.contains(leader)) {
+                leader = sound.size() > voters.size() / 2 ? sound.get(0) : -1;
+            }
+        }
+
+        private Observed<MetadataQuorum> quorum(MetadataQuorum plain) {
+            elect();
+            if (leader < 0 || !outage.isEmpty()) {
+                return Observed.unavailable(new Gap(
+                        "quorum", outage.equals("denied") ? Gap.Kind.DENIED : Gap.Kind.UNREACHABLE, "simulated"));
+            }
+            Map<Integer, List<ControllerEndpoint>> endpoints = new TreeMap<>();
+            voters.forEach(node -> endpoints.put(
+                    node.nodeId,
+                    List.of(new ControllerEndpoint("CONTROLLER", new Endpoint("simulated", node.nodeId)))));
+            return Observed.present(new MetadataQuorum(
+                    new MetadataQuorum.Leadership(leader, 1, cluster.logEnd), plain.voters(), List.of(), endpoints));
+        }
+
+        private Optional<ListenerCertificate> certificate(Endpoint endpoint) {
+            handshakes++;
+            String keystore = cluster.node(endpoint.port()).loaded.getOrDefault(KEYSTORE, "");
+            return Optional.of(new ListenerCertificate(
+                            keystore.matches("untrusted|renewed|9") ? "new" : "old",
+                            keystore.equals("expired") ? Instant.EPOCH : Instant.MAX,
+                            !keystore.endsWith("name")))
+                    .filter(shown -> reachesControllers);
+        }
+
+        UpgradeResult start(String keystore) {
+            return run(coordinator -> coordinator.start(simulation.restart(KEYSTORE, keystore)));
+        }
+
+        UpgradeResult run(Function<RollingUpgradeCoordinator, UpgradeExecution> call) {
+            ClusterGateway gateway = (ClusterGateway) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {ClusterGateway.class}, (self, method, arguments) -> {
+                        String name = method.getName();
+                        if ((outage.equals("cut off") && name.startsWith("observe"))
+                                || (outage.equals("partitioned") && name.equals("answers") && arguments[0].equals(5))) {
+                            return new FaultyCalls(cluster).failure(name, arguments);
+                        }
+                        return name.equals("certificate")
+                                ? certificate((Endpoint) arguments[0])
+                                : method.invoke(cluster, arguments);
+                    });
+            return call.apply(RollingUpgradeCoordinator.builder(gateway, simulation.lifecycle(), simulation.journal())
+                            .time(cluster)
+                            .runner(tasks -> tasks.forEach(Runnable::run))
+                            .build())
+                    .await(Duration.ofMinutes(1));
+        }
+
+        void assertRestored() {
+            assertThat(leader).isPositive();
+            assertThat(cluster.nodes.values()).allMatch(node -> node.running && !node.loaded.containsKey(KEYSTORE));
+            assertThat(cluster.violations).isEmpty();
+        }
+    }
+}
