@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  *
  * <p>If the topology changes an existing cluster ({@link ClusterTopology#changeFrom}), each added node has a StatefulSet of its own. If the
  * change removes nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet.
- * Applying the file makes Kubernetes stop the pods of the removed nodes.
+ * Applying the file makes Kubernetes stop the pods of the removed nodes. Until they are gone, use {@link Builder#forbidEvictions()}.
  *
  * <p>The pods meet the Pod Security Standard "restricted". They declare a CPU request, a memory request and a memory limit, which a
  * ResourceQuota may require. If the namespace has a quota on {@code limits.cpu}, also call {@link Builder#milliCpuLimit(int)}.
@@ -35,6 +35,7 @@ public final class KubernetesManifests {
     private final ClusterTopology topology;
     private final PodSettings settings;
     private final List<StatefulSet> sets;
+    private final BudgetManifests budgets;
 
     private KubernetesManifests(Builder builder) {
         this.settings = new PodSettings(
@@ -52,6 +53,7 @@ public final class KubernetesManifests {
         builder.topology.requireNoSecondQuorum();
         this.topology = builder.topology.inPods(builder.namespace);
         this.sets = StatefulSet.of(topology);
+        this.budgets = new BudgetManifests(topology, builder.namespace, builder.forbidsEvictions);
     }
 
     /**
@@ -78,7 +80,9 @@ public final class KubernetesManifests {
         List<RenderedFile> files = new ArrayList<>();
         ServiceManifests services = new ServiceManifests(topology, settings.namespace());
         files.add(YamlFile.of("services.yaml", services.services()));
-        files.add(YamlFile.of("policies.yaml", services.policies()));
+        List<YamlMap> policies = new ArrayList<>(budgets.budgets());
+        policies.add(services.networkPolicy());
+        files.add(YamlFile.of("policies.yaml", policies));
         for (StatefulSet set : sets) {
             PodManifests pods = new PodManifests(topology, settings, set);
             files.add(FileHeader.above(
@@ -115,6 +119,7 @@ public final class KubernetesManifests {
         private OptionalInt milliCpuLimit = OptionalInt.empty();
         private Optional<String> storageClass = Optional.empty();
         private String image;
+        private boolean forbidsEvictions;
 
         private Builder(ClusterTopology topology) {
             this.topology = topology;
@@ -218,6 +223,24 @@ public final class KubernetesManifests {
                         "CPU limit of " + thousandths + "m: it must be positive. For no limit, do not set one.");
             }
             this.milliCpuLimit = OptionalInt.of(thousandths);
+            return this;
+        }
+
+        /**
+         * Generates disruption budgets that allow no eviction of a running pod. Only {@code policies.yaml} changes. A drain then waits
+         * until you have moved the pods: cordon the machine, and restart its nodes with {@code UpgradeRequest.restart().onlyNodes(...)},
+         * which checks the ISR and the quorum.
+         *
+         * <p>By default, each budget allows one eviction at a time, which unattended drains need. However, a pod is ready as soon as its
+         * port is open. A drain can therefore evict the next broker while the last one catches up, and writes fail until it is in sync.
+         *
+         * <p>Also use this option during a change that retires nodes, from its first step until their pods are gone. The default budgets
+         * expect only the pods of the new topology, so each further pod would allow one more eviction.
+         *
+         * @return this builder
+         */
+        public Builder forbidEvictions() {
+            this.forbidsEvictions = true;
             return this;
         }
 

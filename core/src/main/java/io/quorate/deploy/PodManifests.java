@@ -16,7 +16,7 @@ final class PodManifests {
     private static final int KAFKA_USER = 1000;
     private static final int GRACE_SECONDS = 300;
     private static final int PROBE_SECONDS = 10;
-    private static final int PATIENCE = 360;
+    private static final int PROBES_PER_DAY = 24 * 60 * 60 / PROBE_SECONDS;
     private static final String HOST = "kubernetes.io/hostname";
     private static final String ZONE = "topology.kubernetes.io/zone";
 
@@ -207,7 +207,10 @@ final class PodManifests {
                                 .put("value", "-Xms" + heap + " -Xmx" + heap)))
                 .put("ports", ports)
                 .put("resources", resources())
-                .put("startupProbe", probe(tcp, PATIENCE), "A broker opens its port only after log recovery.")
+                .put(
+                        "startupProbe",
+                        probe(tcp, PROBES_PER_DAY),
+                        "A broker opens its port only after log recovery, so allow a day.")
                 .put(
                         "readinessProbe",
                         probe(tcp, 3),

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Services, disruption budgets and network policies. */
+/** Services and network policies. */
 final class ServiceManifests {
     private final ClusterTopology topology;
     private final String namespace;
@@ -64,29 +64,7 @@ final class ServiceManifests {
         return cut.endsWith("-") ? cut.substring(0, cut.length() - 1) : cut;
     }
 
-    List<YamlMap> policies() {
-        List<YamlMap> policies = new ArrayList<>();
-        policies.add(budget(NodeRole.BROKER));
-        if (topology.controllers().stream().anyMatch(node -> !node.isBroker())) {
-            policies.add(budget(NodeRole.CONTROLLER));
-        }
-        policies.add(networkPolicy());
-        return policies;
-    }
-
-    private YamlMap budget(NodeRole role) {
-        return resource("policy/v1", "PodDisruptionBudget", topology.name() + "-" + role.configValue() + "s")
-                .put(
-                        "spec",
-                        new YamlMap()
-                                .put(
-                                        "maxUnavailable",
-                                        1,
-                                        "Applies across all racks: draining two nodes at once would stop writes.")
-                                .put("selector", YamlMap.of("matchLabels", Labels.of(topology, role))));
-    }
-
-    private YamlMap networkPolicy() {
+    YamlMap networkPolicy() {
         List<Object> rules = new ArrayList<>();
         rules.add(new YamlMap()
                 .put("from", List.of(YamlMap.of("podSelector", YamlMap.of("matchLabels", Labels.of(topology)))))

@@ -50,7 +50,7 @@ public enum LintRule {
     /** The container image discards its configuration because Kubernetes sets environment variables for Services (service links). */
     K21("Service link variables break the image's configuration"),
     /** Nothing stops two Kafka nodes from being evicted at once when machines are drained. */
-    K22("Nothing stops two nodes from being drained at once"),
+    K22("Nothing stops two nodes from being drained at once, or disruption budgets overlap"),
     /** Several Kafka nodes may be scheduled on one machine. */
     K23("Several nodes may be scheduled on one machine"),
     /** Only some brokers have a rack, or all brokers have the same rack. */

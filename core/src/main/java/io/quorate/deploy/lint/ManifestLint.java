@@ -78,6 +78,7 @@ public final class ManifestLint {
             new MemoryRules(),
             new StorageRules(),
             new ServiceRules(),
+            new BudgetRules(),
             new ComposeRules(),
             new ZooKeepers(),
             new StrimziRules());

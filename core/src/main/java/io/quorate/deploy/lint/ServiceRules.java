@@ -6,7 +6,7 @@ import io.quorate.deploy.lint.Manifests.Resource;
 import java.util.List;
 import java.util.Optional;
 
-/** Services and budgets around the pods: K20, K22, K27. */
+/** Services around the pods: K20, K27. */
 final class ServiceRules implements Rules {
     private static final List<String> OPEN = List.of("PLAINTEXT", "SASL_PLAINTEXT");
 
@@ -16,7 +16,6 @@ final class ServiceRules implements Rules {
             if (workload.kind().equals("StatefulSet") && needsNames(workload)) {
                 start(workload, cluster, findings);
             }
-            budget(workload, cluster, findings);
             cluster.resources("Service").forEach(service -> exposed(workload, service, findings));
         }
     }
@@ -94,37 +93,6 @@ final class ServiceRules implements Rules {
             findings.error(LintRule.K20, place, breaks, fix);
         } else {
             findings.warning(LintRule.K20, place, breaks + ". That happens once you add a readiness probe", fix);
-        }
-    }
-
-    private static void budget(Workload workload, Cluster cluster, Findings findings) {
-        List<Resource> own = cluster.resources("PodDisruptionBudget").stream()
-                .filter(budget -> workload.isSelectedBy(budget.document().at("spec", "selector", "matchLabels")))
-                .toList();
-        String fix = "Add a PodDisruptionBudget with maxUnavailable: 1 for these pods";
-        if (own.isEmpty() && (workload.replicas() > 1 || cluster.workloads().size() > 1)) {
-            findings.warning(
-                    LintRule.K22,
-                    workload.place(workload.document()),
-                    "no PodDisruptionBudget selects the pods of " + workload.name()
-                            + ": draining two machines can evict two nodes at once",
-                    fix);
-        }
-        for (Resource budget : own) {
-            Yaml spec = budget.document().at("spec");
-            boolean much = !spec.at("maxUnavailable").isMissing()
-                    && !spec.at("maxUnavailable").is("1")
-                    && !spec.at("maxUnavailable").is("0");
-            boolean none =
-                    spec.at("minAvailable").is("0") || spec.at("minAvailable").is("0%");
-            if (much || none) {
-                findings.warning(
-                        LintRule.K22,
-                        budget.place(spec),
-                        "PodDisruptionBudget " + budget.name() + " allows more than one node of " + workload.name()
-                                + " to be evicted at once",
-                        fix);
-            }
         }
     }
 

@@ -28,6 +28,7 @@ record EditedFile(String name, String text) {
     /** Three StatefulSets of one pod, each with its zone said in the place of the given text of the pod. */
     static EditedFile threeSets(String place, String replacement, List<String> zones) {
         String all = kubernetes()
+                .with("maxUnavailable: 1", "minAvailable: 2")
                 .with(
                         "0@kafka-0.kafka-nodes:9093,1@kafka-1.kafka-nodes:9093,2@kafka-2.kafka-nodes:9093",
                         "0@kafka-0-0.kafka-nodes:9093,1@kafka-1-1.kafka-nodes:9093,2@kafka-2-2.kafka-nodes:9093")

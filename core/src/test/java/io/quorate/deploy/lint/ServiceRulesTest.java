@@ -72,7 +72,7 @@ class ServiceRulesTest {
                         .saidBy(LintRule.K22))
                 .isEmpty();
         assertThat(EditedFile.threeSets("app: kafka", "app: kafka", List.of("a", "b", "c"))
-                        .without(budget)
+                        .without(budget.replace("maxUnavailable: 1", "minAvailable: 2"))
                         .saidBy(LintRule.K22))
                 .hasSize(3);
     }

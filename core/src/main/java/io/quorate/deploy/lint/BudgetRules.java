@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.deploy.lint;
+
+import io.quorate.deploy.lint.Manifests.Resource;
+import io.quorate.internal.text.Text;
+import java.util.List;
+
+/** Disruption budgets that are missing, too lax or overlapping: K22. */
+final class BudgetRules implements Rules {
+    @Override
+    public void check(Cluster cluster, Findings findings) {
+        for (Workload workload : cluster.workloads()) {
+            List<Resource> own = cluster.resources("PodDisruptionBudget").stream()
+                    .filter(budget -> maySelect(budget, workload))
+                    .toList();
+            if (own.isEmpty() && (workload.replicas() > 1 || cluster.workloads().size() > 1)) {
+                findings.warning(
+                        LintRule.K22,
+                        workload.place(workload.document()),
+                        "no PodDisruptionBudget selects the pods of " + workload.name()
+                                + ": draining two machines can evict two nodes at once",
+                        cluster.workloads().size() == 1
+                                ? "Add a PodDisruptionBudget with maxUnavailable: 1 for these pods"
+                                : "Add one PodDisruptionBudget for all pods that share a role, with minAvailable one below their number");
+            }
+            overlap(workload, own, findings);
+            own.forEach(budget -> limit(workload, budget, cluster, findings));
+        }
+    }
+
+    private static boolean maySelect(Resource budget, Workload workload) {
+        return workload.isSelectedBy(budget.document().at("spec", "selector", "matchLabels"));
+    }
+
+    /** Expressions are not evaluated. A document without a namespace is taken to be in that of the other. */
+    private static boolean selects(Resource budget, Workload workload) {
+        Yaml namespace = budget.document().at("metadata", "namespace");
+        Yaml ofPods = workload.document().at("metadata", "namespace");
+        return maySelect(budget, workload)
+                && budget.document()
+                        .at("spec", "selector", "matchExpressions")
+                        .items()
+                        .isEmpty()
+                && (namespace.isMissing() || ofPods.isMissing() || namespace.is(ofPods.textOr("")));
+    }
+
+    private static void overlap(Workload workload, List<Resource> own, Findings findings) {
+        List<String> names = own.stream()
+                .filter(budget -> selects(budget, workload))
+                .map(Resource::name)
+                .distinct()
+                .toList();
+        if (names.size() > 1) {
+            findings.warning(
+                    LintRule.K22,
+                    workload.place(workload.document()),
+                    "PodDisruptionBudgets " + Text.and(names) + " select the pods of " + workload.name()
+                            + ": Kubernetes refuses to evict a pod that has more than one",
+                    "Extend one budget to the pods of the others, with minAvailable one below the total, then delete the others");
+        }
+    }
+
+    private static void limit(Workload workload, Resource budget, Cluster cluster, Findings findings) {
+        int pods = cluster.workloads().stream()
+                .filter(other -> selects(budget, other))
+                .mapToInt(Workload::replicas)
+                .sum();
+        Yaml spec = budget.document().at("spec");
+        Yaml max = spec.at("maxUnavailable");
+        Yaml min = spec.at("minAvailable");
+        boolean isLax = (!max.isMissing() && !max.is("1") && !max.is("0"))
+                || min.is("0")
+                || min.is("0%")
+                || min.number().orElse(pods) < pods - 1;
+        // Kubernetes finds the expected number through the owners of the pods that exist.
+        boolean missesAPod = max.is("1") && workload.replicas() == 1 && pods > 1;
+        if ((isLax && pods != 1) || missesAPod) {
+            findings.warning(
+                    LintRule.K22,
+                    budget.place(spec),
+                    "PodDisruptionBudget " + budget.name()
+                            + (missesAPod
+                                    ? " allows another eviction while the only pod of " + workload.name()
+                                            + " is missing"
+                                    : " allows more than one node of " + workload.name() + " to be evicted at once"),
+                    "Replace its limit with a minAvailable that is one below the number of pods that it selects");
+        }
+    }
+}
