@@ -81,7 +81,9 @@ final class ControlPlane implements AutoCloseable {
                 current-context: own
                 """.formatted(port, secret));
         String common = "--kubeconfig=kubeconfig --secure-port=0 --leader-elect=false";
-        run("kube-controller-manager", common + " --controllers=statefulset,persistentvolume-binder,resourcequota");
+        run(
+                "kube-controller-manager",
+                common + " --controllers=statefulset,persistentvolume-binder,resourcequota,disruption");
         run("kube-scheduler", common);
     }
 
@@ -106,9 +108,13 @@ final class ControlPlane implements AutoCloseable {
     /** Applies manifests as a user would; unknown fields and warnings are errors. */
     void apply(String yaml) throws IOException, InterruptedException {
         Files.writeString(directory.resolve("applied.yaml"), yaml);
-        Process kubectl = run(
-                "kubectl",
-                "--kubeconfig=kubeconfig --cache-dir=cache --request-timeout=60s --warnings-as-errors apply --validate=strict -f applied.yaml");
+        kubectl("--warnings-as-errors apply --validate=strict -f applied.yaml");
+    }
+
+    /** Runs kubectl against this control plane, and fails with its output unless it succeeds. */
+    void kubectl(String arguments) throws IOException, InterruptedException {
+        Process kubectl =
+                run("kubectl", "--kubeconfig=kubeconfig --cache-dir=cache --request-timeout=60s " + arguments);
         assertThat(kubectl.waitFor())
                 .as("%s", Files.readString(directory.resolve("kubectl.log")))
                 .isZero();

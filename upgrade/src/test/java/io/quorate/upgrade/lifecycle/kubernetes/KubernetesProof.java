@@ -56,6 +56,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * micromamba create -y -p "$PWD/target/kubernetes" -c conda-forge kubernetes-server kubernetes-client etcd
  * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.KubernetesProof target/kubernetes/bin
  * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.AdmissionProof target/kubernetes/bin
+ * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.DrainProof target/kubernetes/bin
  * }</pre>
  */
 final class KubernetesProof {
@@ -157,7 +158,7 @@ final class KubernetesProof {
         System.out.println("Pods without racks were scheduled on machines without zones.");
     }
 
-    private static void deploy(ControlPlane plane, String namespace, KubernetesManifests manifests) throws Exception {
+    static void deploy(ControlPlane plane, String namespace, KubernetesManifests manifests) throws Exception {
         List<String> documents =
                 new ArrayList<>(List.of("apiVersion: v1\nkind: Namespace\nmetadata: {name: " + namespace + "}"));
         manifests.topology().nodes().keySet().forEach(id -> documents.add("""
