@@ -36,6 +36,9 @@ class FailedCallTest {
             "brokersNotFollowing",
             "deleteProbeTopic");
 
+    /** Earlier releases ran without these reads, so a run must not need their ACLs. */
+    private static final Set<String> OPTIONAL = Set.of("staticSettings", "logSizes", "highWatermarksWithin");
+
     private static final Map<Mode, Outcome> ENDS =
             Map.of(Mode.ROLL, Outcome.ROLLED, Mode.FINALIZE, Outcome.FINISHED, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
 
@@ -114,7 +117,9 @@ class FailedCallTest {
         Throwable failure = catchThrowable(() -> trial.run(scenario.mode).throwIfFailed());
 
         String when = "call " + index + ", " + call + ", " + part + ": " + failure;
-        if (failure == null) {
+        if (OPTIONAL.contains(call)) {
+            assertThat(failure).as(when).isNull();
+        } else if (failure == null) {
             // The run had no further use for that read.
             assertThat(call).as(when).isIn("observe", "observeReplicas", "quorum");
         } else {

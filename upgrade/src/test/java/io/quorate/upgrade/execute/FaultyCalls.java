@@ -140,7 +140,7 @@ final class FaultyCalls {
         }
         return switch (call) {
             case "answers" -> false;
-            case "denial" -> Optional.empty();
+            case "denial", "logSizes" -> Optional.empty();
             case "versions" -> Map.of();
             case "finalizedFeatures", "minIsrDefaults", "ignoredDefaults", "brokerSettings", "groups" ->
                 Observed.unavailable(gap());

@@ -146,7 +146,7 @@ class UnreachableBrokerIT {
                             "sasl.mechanism.inter.broker.protocol",
                             "SCRAM-SHA-256",
                             "replica.lag.time.max.ms",
-                            "120000"));
+                            "30000"));
             Upgrades upgrades = upgrades(cluster);
             try (Workload load = load(cluster)) {
                 UpgradePlan requested = upgrades.plan(

@@ -115,6 +115,11 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
+    public Map<TopicPartition, Long> highWatermarksWithin(Set<TopicPartition> partitions, Duration limit) {
+        return brokers.highWatermarksWithin(partitions, limit);
+    }
+
+    @Override
     public Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions) {
         return brokers.leaderEpochs(partitions);
     }

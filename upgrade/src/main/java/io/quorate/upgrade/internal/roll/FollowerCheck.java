@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -51,6 +52,7 @@ final class FollowerCheck {
     private final LostFollowers lost;
     private final ReplicationSecurity security;
     private final Stopwatch leading;
+    private final Stopwatch sinceLogs;
     private final Optional<Map<TopicPartition, Long>> asFollower;
     private final boolean isInUse;
 
@@ -78,6 +80,7 @@ final class FollowerCheck {
         this.lost = new LostFollowers(context, step.nodeId());
         this.security = ReplicationSecurity.of(context, roll, step.nodeId());
         this.leading = new Stopwatch(context.time());
+        this.sinceLogs = new Stopwatch(context.time());
         this.asFollower = context.gateway().logSizes(step.nodeId());
         this.isInUse = asFollower.isEmpty() || !asFollower.equals(beforeStop);
         if (security.isSecured()) {
@@ -88,6 +91,7 @@ final class FollowerCheck {
     /** Comes right after the election. {@code canary} writes to the canary topic, and returns whether there is one. */
     void awaitWrites(BooleanSupplier canary, ProcessWatch watch) {
         leading.restart();
+        sinceLogs.restart();
         if (security.changesOnlyLogin()) {
             excuse();
             return;
@@ -98,9 +102,6 @@ final class FollowerCheck {
         }
         if (isInUse) {
             await(FIRST_WRITE, watch, () -> false);
-        }
-        if (!isDecided && security.rejectsOldLogins()) {
-            excuse();
         }
         if (!isDecided && canary.getAsBoolean()) {
             poll();
@@ -146,13 +147,7 @@ final class FollowerCheck {
                 .control(
                         RunControl.RUNNING,
                         "followers to fetch from broker " + step.nodeId() + ", at most " + Text.duration(shrinkTime()));
-        Stopwatch sinceLogs = new Stopwatch(context.time());
-        await(shrinkTime(), watch, () -> {
-            if (sinceLogs.isDue(FIRST_WRITE) && security.rejectsOldLogins()) {
-                excuse();
-            }
-            return isDecided;
-        });
+        await(shrinkTime(), watch, () -> false);
         context.tracker().control(RunControl.RUNNING, "");
         if (!isDecided && !isUnsettled) {
             decide();
@@ -167,12 +162,20 @@ final class FollowerCheck {
                         () -> {
                             watch.requireIfDue();
                             poll();
+                            if (!isDecided && sinceLogs.isDue(patience()) && rejectsOldLogins()) {
+                                excuse();
+                            }
                             if (leading.hasLasted(FIRST_WRITE) && !isInUse) {
                                 context.signals().safePoint(context.tracker());
                             }
                             return isDecided || isOver.getAsBoolean() || leading.hasLasted(sinceElection);
                         },
                         over -> over);
+    }
+
+    private boolean rejectsOldLogins() {
+        return security.rejectsOldLogins(
+                isrs.values().stream().flatMap(List::stream).collect(Collectors.toSet()));
     }
 
     private void excuse() {
@@ -194,10 +197,11 @@ final class FollowerCheck {
         if (!advanced.isEmpty() && leading.hasLasted(security.maxLag().dividedBy(2))) {
             context.signals().waitFor(PROPAGATION);
         }
-        ClusterState state = RequiredReads.attempt(() -> Observed.present(polls.observe()))
-                .value()
-                .filter(seen -> seen.topics().value().isPresent())
-                .orElse(null);
+        Observed<ClusterState> read = RequiredReads.attempt(() -> Observed.present(polls.observe()));
+        RunStoppedException.ifDenied(
+                read.value().map(seen -> seen.topics().gaps()).orElse(read.gaps()));
+        ClusterState state =
+                read.value().filter(seen -> seen.topics().value().isPresent()).orElse(null);
         if (state == null) {
             isUnsettled = true;
             return;
@@ -232,11 +236,18 @@ final class FollowerCheck {
 
     private Map<TopicPartition, Long> read(Set<TopicPartition> partitions) {
         try {
-            return partitions.isEmpty() ? Map.of() : context.gateway().highWatermarks(Set.copyOf(partitions));
+            return partitions.isEmpty()
+                    ? Map.of()
+                    : context.gateway().highWatermarksWithin(Set.copyOf(partitions), patience());
         } catch (KafkaException e) {
             isUnsettled |= AdminErrors.isTransient(e);
             return Map.of();
         }
+    }
+
+    /** Short at first, because the rotation of a password has no time to lose, and longer for a slow cluster. */
+    private Duration patience() {
+        return Duration.ofSeconds(1).plus(leading.elapsed().dividedBy(4));
     }
 
     private RuntimeException failure(ClusterState state, Set<Integer> followers) {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import static io.quorate.upgrade.plan.internal.BrokerListeners.PROTOCOLS;
+
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.BrokerListeners;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.time.Duration;
 import java.util.List;
@@ -14,14 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** How followers connect to a restarted broker, from the values of its file. Without access to those, nothing counts as secured. */
 record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String, Optional<String>> file) {
 
     private static final String LISTENER = "inter.broker.listener.name";
     private static final String PROTOCOL = "security.inter.broker.protocol";
-    private static final String PROTOCOLS = "listener.security.protocol.map";
+
     private static final String MECHANISM = "sasl.mechanism.inter.broker.protocol";
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String MAX_LAG = "replica.lag.time.max.ms";
@@ -44,11 +46,9 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
 
     private String protocol() {
         String listener = value(LISTENER).or(() -> value(PROTOCOL)).orElse("PLAINTEXT");
-        return Stream.of(value(PROTOCOLS).orElse("").split(",", -1))
-                .filter(entry -> entry.startsWith(listener + ":"))
-                .map(entry -> entry.substring(listener.length() + 1))
-                .findFirst()
-                .orElse(listener);
+        return BrokerListeners.parse(value(PROTOCOLS).orElse(""))
+                .getOrDefault(listener, listener)
+                .replace(":", "");
     }
 
     boolean isSecured() {
@@ -85,8 +85,8 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
     }
 
     /** A password can also change in a file. If no log tells, that is assumed unless the roll changes only other settings. */
-    boolean rejectsOldLogins() {
-        return withOldLogin().stream().anyMatch(follower -> fetchErrors(follower)
+    boolean rejectsOldLogins(Set<Integer> followers) {
+        return withOldLogin().stream().filter(followers::contains).limit(1).anyMatch(follower -> fetchErrors(follower)
                 .map(lines -> !lines.isEmpty()
                         && WRONG_PASSWORD.matcher(lines.get(lines.size() - 1)).find())
                 .orElseGet(() ->

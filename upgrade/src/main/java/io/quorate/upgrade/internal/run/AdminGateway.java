@@ -294,6 +294,15 @@ public final class AdminGateway implements ClusterGateway {
 
     @Override
     public Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions) {
+        return highWatermarks(calls, partitions);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> highWatermarksWithin(Set<TopicPartition> partitions, Duration limit) {
+        return highWatermarks(calls.withoutRetries().within(limit), partitions);
+    }
+
+    private static Map<TopicPartition, Long> highWatermarks(AdminCalls calls, Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> found = new HashMap<>();
         calls.leaders(List.of()).offsets(OffsetQuery.END, partitions).forEach((partition, reply) -> {
             if (reply.error()

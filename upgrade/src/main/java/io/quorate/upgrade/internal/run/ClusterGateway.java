@@ -125,6 +125,11 @@ public interface ClusterGateway {
     /** Omits partitions that no longer exist. */
     Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions);
 
+    /** The same for a leader that may not have one yet: gives up after the limit. */
+    default Map<TopicPartition, Long> highWatermarksWithin(Set<TopicPartition> partitions, Duration limit) {
+        return highWatermarks(partitions);
+    }
+
     /** The leader epoch that each leader itself uses; -1 if it does not answer as the leader. Omits partitions that no longer exist. */
     Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions);
 
