@@ -52,7 +52,9 @@ public sealed interface DurabilityAdvice extends Finding {
                     + "; the policy requires " + wanted
                     + ", but no controller can be added through the Admin API. With Kafka 4.1 or newer: set"
                     + " controller.quorum.bootstrap.servers on every node, raise kraft.version to 1"
-                    + " (kafka-features.sh upgrade --feature kraft.version=1; it cannot be lowered again), remove"
+                    + " (Upgrades.finalizeUpgrade, with a plan for the current release that has alsoFinalize(\"kraft.version\")"
+                    + (voters.size() <= 2 ? " and QuorumRule.MAY_BE_LOST" : "")
+                    + "; this cannot be undone, and also finalizes any pending upgrade), remove"
                     + " controller.quorum.voters, start the new controllers, and plan again. Until then the loss of "
                     + (voters.size() <= 2 ? "one controller" : (voters.size() - 1) / 2 + 1 + " controllers")
                     + " blocks all metadata changes, including leader elections.";

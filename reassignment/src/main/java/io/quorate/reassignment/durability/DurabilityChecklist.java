@@ -168,11 +168,17 @@ public record DurabilityChecklist(List<Line> lines) {
             state.quorum().value().ifPresent(quorum -> quorum.voters().forEach(voter -> left.add(voter.nodeId())));
         }
         left.retainAll(policy.retired());
+        Set<Integer> observing = QuorumNotes.runningControllers(state);
+        observing.retainAll(policy.retired());
+        String removed = observing.isEmpty()
+                ? "none runs or votes"
+                : "none votes, but " + Text.named("node", observing) + " fetched metadata seconds ago. "
+                        + QuorumNotes.REJOINS;
         return new Line(
                 "retired nodes removed",
                 left.isEmpty(),
                 left.isEmpty()
-                        ? "none runs or votes"
+                        ? removed
                         : "still running or voting: " + Text.named("node", left) + "; stop each, and plan again");
     }
 

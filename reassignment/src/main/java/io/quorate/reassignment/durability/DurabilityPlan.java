@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
+import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.Approval;
 import io.quorate.internal.JsonObject;
 import io.quorate.internal.JsonParts;
@@ -17,11 +18,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The steps that make a cluster meet a {@link DurabilityPolicy}, or the reasons why the plan is refused. The policy sets the replication
@@ -39,6 +42,7 @@ public final class DurabilityPlan implements Plan {
     private final Optional<String> throttleAdvice;
     private final Optional<List<String>> scope;
     private final Predicate<String> isGone;
+    private final List<QuorumReplica> voters;
 
     DurabilityPlan(
             String clusterId,
@@ -49,7 +53,9 @@ public final class DurabilityPlan implements Plan {
             List<String> notes,
             Optional<String> throttleAdvice,
             Optional<List<String>> scope,
-            Predicate<String> isGone) {
+            Predicate<String> isGone,
+            List<QuorumReplica> voters) {
+        this.voters = List.copyOf(voters);
         this.isGone = isGone;
         this.clusterId = Objects.requireNonNull(clusterId, "clusterId");
         this.policy = policy;
@@ -235,7 +241,21 @@ public final class DurabilityPlan implements Plan {
                         .map(node -> "data loss on broker " + node)
                         .toList())
                 .tolerating((subject, approved) -> isExecutable()
-                        && PlanFacts.topicOf(subject).filter(isGone).isPresent());
+                        && PlanFacts.topicOf(subject).filter(isGone).isPresent())
+                .tolerating((subject, approved) -> isExecutable()
+                        && approved.filter(change -> joinsAsApproved(subject, change))
+                                .isPresent());
+    }
+
+    /** With auto-join, a controller removes its old voter entry and adds the new one, so an approved step may be half or fully done. */
+    private boolean joinsAsApproved(String subject, String change) {
+        BiPredicate<Integer, Uuid> isApproved =
+                (node, directory) -> subject.equals("voter " + node) && change.endsWith(" -> " + directory);
+        boolean joined = voters.stream().anyMatch(voter -> isApproved.test(voter.nodeId(), voter.directoryId()));
+        return (joined && !facts().containsKey(subject))
+                || steps.stream()
+                        .anyMatch(step -> step instanceof DurabilityStep.AddVoter add
+                                && isApproved.test(add.nodeId(), add.directoryId()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.ClaimWarning;
 import io.quorate.internal.DiskRemedies;
@@ -124,7 +125,8 @@ public final class DurabilityPlanner {
                     List.of(),
                     Optional.empty(),
                     Optional.empty(),
-                    topic -> false);
+                    topic -> false,
+                    List.of());
         }
         ReplicaGrowth growth = ReplicaGrowth.plan(
                 policy, state, stored.map(StoredDurability::targets).orElse(Map.of()));
@@ -173,6 +175,7 @@ public final class DurabilityPlanner {
                     new Gap("free disk space", Gap.Kind.UNSUPPORTED, "brokers before Kafka 3.3 do not report it")));
         }
         List<String> notes = new ArrayList<>(minIsr.notes(policy, state));
+        notes.addAll(QuorumNotes.of(policy, state, quorum));
         if (!offline.isEmpty()) {
             notes.add("Copies to offline " + Text.named("broker", offline)
                     + " are in flight. The run waits for a restart (brokerGrace), and then sends them to other brokers"
@@ -211,7 +214,8 @@ public final class DurabilityPlanner {
                 growth.throttleAdvice(state),
                 policy.scope(state),
                 topic -> state.topicVisibility().gap().isEmpty()
-                        && state.topic(topic).isEmpty());
+                        && state.topic(topic).isEmpty(),
+                state.quorum().value().map(MetadataQuorum::voters).orElse(List.of()));
     }
 
     /** Topics whose ISR is not full yet; all of them when something that needs full ISRs follows. */

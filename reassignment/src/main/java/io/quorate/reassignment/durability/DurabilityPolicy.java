@@ -186,7 +186,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets the number of voters in the controller quorum. The default is 3.
+         * Sets the number of voters in the controller quorum. The default is 3. A plan adds no voter beyond this number, even to
+         * replace a retired one, and names the running controllers that it leaves without a vote.
          *
          * @param count the number of voters; must be odd, because an even number tolerates no more failures than the odd number below it
          * @return this builder
@@ -209,8 +210,8 @@ public final class DurabilityPolicy {
         }
 
         /**
-         * Sets a controller's endpoint. By default, Quorate reads a voter's endpoint from the quorum, and any other node's endpoint from
-         * that node's broker configs. If a controller is neither a voter nor a broker, you must therefore set its endpoint.
+         * Sets a controller's endpoint. By default, Quorate reads it from the node's broker configs, or else from its voter entry.
+         * You must therefore set it for a dedicated controller that is not a voter yet, or that has a new disk and a new address.
          *
          * @param nodeId the controller's node id
          * @param endpoint its controller listener

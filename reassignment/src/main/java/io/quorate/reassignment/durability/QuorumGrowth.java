@@ -112,12 +112,12 @@ record QuorumGrowth(List<DurabilityStep> steps, List<ForgetNode> retirements, Li
         return byNode.values();
     }
 
-    private static Instant lastFetch(QuorumReplica replica) {
+    static Instant lastFetch(QuorumReplica replica) {
         return replica.progress().lastFetchedAt().orElse(Instant.EPOCH);
     }
 
     /** An observer that is no broker can only be a controller; of a broker its roles tell. */
-    private static boolean isController(ClusterState state, int nodeId) {
+    static boolean isController(ClusterState state, int nodeId) {
         ConfigSet configs = state.brokerConfigs().orElse(Map.of()).get(nodeId);
         if (configs == null) {
             return state.broker(nodeId).isEmpty();
@@ -127,13 +127,15 @@ record QuorumGrowth(List<DurabilityStep> steps, List<ForgetNode> retirements, Li
 
     private static List<ControllerEndpoint> endpoints(
             DurabilityPolicy policy, ClusterState state, MetadataQuorum quorum, int nodeId) {
-        // Of a voter, the quorum knows.
-        List<ControllerEndpoint> named = policy.controllerEndpoints()
-                .getOrDefault(nodeId, quorum.endpoints().get(nodeId));
-        if (named != null) {
-            return named;
-        }
+        // A node with a new disk may be a new machine, so its old voter entry is the last resort.
+        List<ControllerEndpoint> current = currentEndpoints(policy, state, nodeId);
+        return current.isEmpty() ? quorum.endpoints().getOrDefault(nodeId, List.of()) : current;
+    }
+
+    /** The endpoints that the policy sets, or else those in the node's own configs; empty if neither has them. */
+    static List<ControllerEndpoint> currentEndpoints(DurabilityPolicy policy, ClusterState state, int nodeId) {
         ConfigSet configs = state.brokerConfigs().orElse(Map.of()).get(nodeId);
-        return configs == null ? List.of() : ControllerListeners.of(configs);
+        return policy.controllerEndpoints()
+                .getOrDefault(nodeId, configs == null ? List.of() : ControllerListeners.of(configs));
     }
 }

@@ -49,7 +49,8 @@ class DurabilityPlannerProperties {
                         List.of(),
                         Optional.empty(),
                         Optional.empty(),
-                        topic -> false));
+                        topic -> false,
+                        List.of()));
 
         assertThat(plan(half).problems()).isEmpty();
         assertThat(plan(AppliedPlan.to(half, plan(half))).isEmpty()).isTrue();

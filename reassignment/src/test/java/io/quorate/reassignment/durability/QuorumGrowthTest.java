@@ -93,7 +93,9 @@ class QuorumGrowthTest {
         assertThat(growth.steps()).isEmpty();
         assertThat(growth.advice()).containsExactly(new StaticQuorum(Set.of(1), 3));
         assertThat(growth.advice().get(0).describe())
-                .contains("static (kraft.version 0) with voters [1]; the policy requires 3", "kraft.version=1")
+                .contains(
+                        "static (kraft.version 0) with voters [1]; the policy requires 3",
+                        "alsoFinalize(\"kraft.version\")")
                 .contains("the loss of one controller blocks");
         assertThat(new StaticQuorum(Set.of(1, 2, 3, 4, 5), 7).describe()).contains("the loss of 3 controllers blocks");
     }

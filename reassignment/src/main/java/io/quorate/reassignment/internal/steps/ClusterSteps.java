@@ -9,6 +9,8 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
@@ -28,8 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** The steps that move no replica. Each look changes what is not yet as it should be, and tells what is missing. */
 public record ClusterSteps(String clusterId, ClusterGateway gateway) {
@@ -113,7 +117,20 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         if (isOld) {
             gateway.removeVoter(clusterId, step.nodeId(), voters.get(0).directoryId());
         }
-        gateway.addVoter(clusterId, step);
+        try {
+            gateway.addVoter(clusterId, step);
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != AdminErrors.Kind.OUTCOME_UNKNOWN) {
+                throw e;
+            }
+            // Kafka also reports a timeout if the leader cannot connect to the new voter.
+            throw new TimeoutException(
+                    Text.withoutPeriod(String.valueOf(e.getMessage())) + ". If controller " + step.nodeId()
+                            + " does not listen at " + step.endpoints().get(0).endpoint()
+                            + ", cancel the run and plan again with DurabilityPolicy.Builder.controllerEndpoint("
+                            + step.nodeId() + ", ...)",
+                    e);
+        }
         return new Look(List.of("controller " + step.nodeId() + " is not a voter yet"));
     }
 

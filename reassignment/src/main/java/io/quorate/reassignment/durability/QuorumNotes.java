@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.durability;
+
+import io.quorate.availability.QuorumImpact;
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.QuorumReplica;
+import io.quorate.internal.text.Text;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Warnings about controllers that a plan may not leave as the operator expects. Each case can be intended, so none refuses the plan. */
+final class QuorumNotes {
+    static final String REJOINS =
+            "With controller.quorum.auto.join.enable, a retired controller rejoins the quorum whenever it runs";
+
+    private QuorumNotes() {}
+
+    static List<String> of(DurabilityPolicy policy, ClusterState state, QuorumGrowth growth) {
+        List<String> notes = new ArrayList<>();
+        Set<Integer> leftOut = runningControllers(state);
+        for (int node : new TreeSet<>(policy.retired())) {
+            if (leftOut.remove(node) && !growth.advice().contains(new DurabilityAdvice.RetiredNodeRuns(node))) {
+                notes.add("Retired node " + node + " fetched metadata seconds ago; make sure that it is stopped. "
+                        + REJOINS + ".");
+            }
+        }
+        state.quorum().value().ifPresent(quorum -> quorum.voters().forEach(voter -> leftOut.remove(voter.nodeId())));
+        for (DurabilityStep step : growth.steps()) {
+            if (step instanceof DurabilityStep.AddVoter add) {
+                leftOut.remove(add.nodeId());
+            } else if (step instanceof ReplaceVoter replace
+                    && QuorumGrowth.currentEndpoints(
+                                    policy, state, replace.successor().nodeId())
+                            .isEmpty()) {
+                notes.add(oldAddress(replace.successor()));
+            }
+        }
+        // That advice names them already, and a higher number would not help.
+        if (!leftOut.isEmpty()
+                && growth.advice().stream().noneMatch(DurabilityAdvice.TooFewControllers.class::isInstance)) {
+            notes.add(
+                    "The plan leaves running " + Text.named("controller", leftOut)
+                            + " without a vote, because the policy requires only "
+                            + Text.count(policy.controllers(), "voter")
+                            + ". For a larger quorum, set DurabilityPolicy.Builder.controllers(...) to its size and plan again.");
+        }
+        return notes;
+    }
+
+    /** The controllers of a dynamic quorum that still fetch. Kafka lists a stopped observer, or a removed voter, for five minutes. */
+    static Set<Integer> runningControllers(ClusterState state) {
+        MetadataQuorum quorum = state.quorum().value().orElse(null);
+        if (quorum == null
+                || state.features()
+                        .value()
+                        .filter(ClusterFeatures::isQuorumDynamic)
+                        .isEmpty()) {
+            return new TreeSet<>();
+        }
+        // Every timestamp is from the leader's clock, and the leader's own is the time of the response.
+        Instant since = quorum.voters().stream()
+                .map(QuorumGrowth::lastFetch)
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH)
+                .minus(QuorumImpact.TOLERANCE);
+        return Stream.concat(quorum.voters().stream(), quorum.observers().stream())
+                .filter(replica -> QuorumGrowth.lastFetch(replica).isAfter(since))
+                .map(QuorumReplica::nodeId)
+                .filter(node -> QuorumGrowth.isController(state, node))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static String oldAddress(DurabilityStep.AddVoter add) {
+        return "Controller " + add.nodeId() + " is added at its old address, "
+                + add.endpoints().get(0).endpoint()
+                + ", because the cluster does not report its current one. If it has moved, set"
+                + " DurabilityPolicy.Builder.controllerEndpoint(" + add.nodeId() + ", ...) and plan again.";
+    }
+}
