@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 
@@ -181,15 +180,9 @@ public record PreviousSettings(RunContext context, int nodeId) {
         if (!edited.isEmpty()) {
             Map<String, String> set = new TreeMap<>(previous.set());
             set.keySet().retainAll(edited);
-            context.lifecycle()
-                    .applyConfig(
-                            fence,
-                            nodeId,
-                            ConfigChange.of(
-                                    set,
-                                    edited.stream()
-                                            .filter(previous.unset()::contains)
-                                            .collect(Collectors.toSet())));
+            Set<String> unset = new TreeSet<>(previous.unset());
+            unset.retainAll(edited);
+            context.lifecycle().applyConfig(fence, nodeId, ConfigChange.of(set, unset));
         }
     }
 
