@@ -30,7 +30,8 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
 
     static final String REMEDY =
             "Wait until every other controller is caught up (quorate.observe().quorum()), or add controllers. "
-                    + LostBroker.REPLACE_VOTER + " A controller with a new disk must be removed and added, too.";
+                    + LostBroker.REPLACE_VOTER
+                    + " A controller with a new disk regains its vote through a durability plan.";
 
     /** Whether the quorum keeps a majority. */
     public enum Outcome {

@@ -22,11 +22,13 @@ public record ReplacedVoter(int nodeId, Uuid votingDirectoryId, Uuid currentDire
     }
 
     /**
-     * {@return two Kafka CLI commands that make the controller a voter again} The commands are equivalent to {@code Admin.removeRaftVoter}
-     * and {@code Admin.addRaftVoter}. The old voter is removed first, because Kafka rejects a duplicate node id.
+     * {@return how to make the controller a voter again} The text names the durability plan, and the two equivalent Kafka CLI commands.
+     * The old voter is removed first, because Kafka rejects a duplicate node id.
      */
     public String remedy() {
-        return "Remove the old voter (kafka-metadata-quorum.sh --bootstrap-controller ... remove-controller --controller-id "
+        return "Unless it rejoins by itself (controller.quorum.auto.join.enable), run a durability plan, which replaces"
+                + " the voter: Reassignments.plan(DurabilityPolicy). Or remove the old voter"
+                + " (kafka-metadata-quorum.sh --bootstrap-controller ... remove-controller --controller-id "
                 + nodeId + " --controller-directory-id " + votingDirectoryId + "), then add the new one (on node "
                 + nodeId
                 + ": kafka-metadata-quorum.sh --bootstrap-controller ... --command-config controller.properties"

@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
  * <p>All nodes run on one machine, so the cluster is suitable for testing configurations, but not availability. To let clients outside the
  * containers connect, give a listener a {@linkplain Listener#inNetwork network name} other than the default, {@link Listener#INTERNAL}. The
  * file publishes the ports of those listeners on the machine's loopback address.
+ *
+ * <p>After the first start, replace the files as {@link StorageFormat} describes, and recreate the containers one at a time. After
+ * {@code docker compose down -v}, a dynamic quorum needs the founding files again.
  */
 public final class ComposeFile {
     private static final String CONFIG = "/etc/quorate/server.properties";

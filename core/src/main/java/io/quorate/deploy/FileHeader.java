@@ -2,6 +2,7 @@
 package io.quorate.deploy;
 
 import io.quorate.topology.ClusterTopology;
+import io.quorate.topology.QuorumKind;
 
 /** The comment with which generated properties and YAML files say what they are for. */
 final class FileHeader {
@@ -12,6 +13,13 @@ final class FileHeader {
     }
 
     static String of(ClusterTopology topology) {
+        if (topology.isForNewCluster() && topology.quorum() == QuorumKind.DYNAMIC) {
+            return """
+                    # Generated for a NEW cluster, and only for its first start: with an empty disk, the format command could
+                    # found it again and erase data. Once it runs, replace these files and that command with those of
+                    # ClusterTopology.changeFrom, even if the topology is unchanged. Then recreate containers one at a time.
+                    """;
+        }
         return topology.isForNewCluster() ? """
                 # Generated for a NEW cluster. To change a cluster that has run, edit the topology and generate its files
                 # through ClusterTopology.changeFrom. Files for a new cluster could found a second quorum in it.

@@ -16,7 +16,8 @@ final class PartitionRules {
                         "1m",
                         new Text(
                                 "{{ $value }} partitions have no leader: they cannot be read or written",
-                                "Start the broker that the monitor names first. An unclean election loses records.")),
+                                "Start the broker that the monitor names first, if its disk is intact: an empty one"
+                                        + " can erase the other replicas. An unclean election loses records.")),
                 AlertRule.critical(
                         "KafkaPartitionsUnderMinIsr",
                         in.total("kafka_under_min_isr_partitions") + " > 0",

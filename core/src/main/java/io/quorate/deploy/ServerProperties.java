@@ -25,6 +25,8 @@ public final class ServerProperties {
             "All controllers, identical on every node. Never add one here: new voters could found a second quorum.",
             "controller.quorum.bootstrap.servers",
             "Used to discover the controllers. The voters are stored in the metadata log, and can change at run time.",
+            "controller.quorum.auto.join.enable",
+            "If true, a controller regains its vote after a lost disk. A retired one also rejoins if it is started.",
             "advertised.listeners",
             "The addresses that clients and other nodes connect to: they must be reachable from there.",
             "broker.rack",

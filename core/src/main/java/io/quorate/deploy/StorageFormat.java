@@ -11,13 +11,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The arguments of {@code kafka-storage} that format the storage of a node. The command is safe to run at each start, because it leaves
- * formatted storage unchanged. The command fails if the storage was formatted for another cluster.
+ * The arguments of {@code kafka-storage} that format the storage of a node. The command leaves formatted storage unchanged, and fails if
+ * the storage was formatted for another cluster.
  *
  * <p>For a {@linkplain ClusterTopology#isForNewCluster() new cluster} with a dynamic quorum, the arguments name the initial voters, whose
  * directory ids are derived from the cluster id and the node id. If the topology (the declared cluster layout) came from
  * {@link ClusterTopology#changeFrom}, and so describes an existing cluster, the arguments name no voters. This prevents a node with empty
  * storage from bootstrapping a second quorum.
+ *
+ * <p><b>Replace a new cluster's command after the first start</b> with that of {@code topology.changeFrom(quorate.topology()).topology()}.
+ * The founding command gives an empty disk the vote of the lost one, which can erase topics. In a static quorum every command does that, so
+ * start a controller with an empty disk only when the others have a leader and have caught up.
  *
  * @param arguments the tool's arguments, excluding the SCRAM credentials
  * @param scramUser the SCRAM user that nodes authenticate as, or empty if there is none. Pass the user and its password to the tool with

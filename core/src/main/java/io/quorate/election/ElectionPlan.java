@@ -8,6 +8,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.Approval;
 import io.quorate.internal.JsonParts;
+import io.quorate.internal.LostBroker;
 import io.quorate.internal.PlanFacts;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
@@ -52,7 +53,8 @@ public final class ElectionPlan implements Plan {
      * @param sizes the log size of each online replica in bytes, by broker id. Unknown sizes are omitted. Retention and compaction change
      *     these sizes, so the largest log need not have the newest records
      * @param startFirst the brokers that would lead without an unclean election if they were started. These are the ISR and the eligible
-     *     leader replicas, all of which have every committed record. If both sets are empty, the list contains the last known
+     *     leader replicas, which have every committed record if their disks are intact.
+     *     If both sets are empty, the list contains the last known
      *     leader, which may have lost unflushed records
      */
     public record Choice(TopicPartition partition, int leader, Map<Integer, Long> sizes, List<Integer> startFirst) {
@@ -204,7 +206,8 @@ public final class ElectionPlan implements Plan {
                             : "one of the brokers " + choice.startFirst())
                     + (seen.isr().isEmpty() && seen.elr().isEmpty()
                             ? ": it was the last leader, and lacks at most what it had not flushed."
-                            : ": it has every committed record."));
+                            : ": it has every committed record if its disk is intact."));
+            lines.add("  " + LostBroker.NOT_EMPTY);
         }
         lines.add("  Elect broker " + choice.leader() + " [DATA_LOSS]: records that it lacks are permanently lost.");
         lines.add("  " + basis.planning().reason(choice));

@@ -96,8 +96,9 @@ public sealed interface SettingFinding extends HealthFinding
 
         @Override
         public String remedy() {
-            return "No action needed. To add or replace a controller, first upgrade kraft.version to 1 with"
-                    + " kafka-features.sh (Kafka 4.1 or later).";
+            return "Start a controller that lost its disk only when the others have a leader and have caught up. To add"
+                    + " or replace a controller, first make the quorum dynamic with alsoFinalize(\"kraft.version\") in an"
+                    + " UpgradeRequest (Kafka 4.1 or later; docs/one-to-three.md#if-your-quorum-is-static).";
         }
     }
 

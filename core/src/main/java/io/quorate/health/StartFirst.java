@@ -16,8 +16,8 @@ import io.quorate.internal.text.Text;
 public record StartFirst(int nodeId, int partitions, Recovery recovery, boolean online) {
     /** The risk of data loss when a broker recovers an offline partition, from best to worst. */
     public enum Recovery {
-        /** The broker is in the ISR or the ELR, so it has every committed record. */
-        NOTHING_LOST("it has every committed record"),
+        /** The broker is in the ISR or the ELR, so it has every committed record if its disk is intact. */
+        NOTHING_LOST("it has every committed record if its disk is intact"),
         /** The broker was the last known eligible leader, but did not shut down cleanly. */
         LAST_KNOWN("it was the last eligible leader, but did not shut down cleanly, so unflushed records may be lost"),
         /** The broker has a replica, but can become leader only through an unclean leader election. */

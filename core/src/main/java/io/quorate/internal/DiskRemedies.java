@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 /** The remedies for full and failed disks, as sentences. They summarize {@code docs/on-call.md}, which a test follows. */
 public final class DiskRemedies {
     /** Follows the advice to start a broker: one that is down cannot report its disks. */
-    public static final String BEFORE_START = "Free space on a full disk first, and format a new one (KRaft).";
+    public static final String BEFORE_START = "Free space on a full disk first. With a new disk, first recover the"
+            + " offline partitions that have another replica, then format it (KRaft).";
 
     /** Kafka reports a full log dir like a broken one. A last in-sync replica that returns empty truncates the others. */
     public static final String FAILED = "If the disk is full or can be repaired, fix that and restart the broker."

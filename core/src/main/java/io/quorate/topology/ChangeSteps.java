@@ -39,8 +39,12 @@ final class ChangeSteps {
             add(
                     Action.MAKE_QUORUM_DYNAMIC,
                     before.voters(),
-                    "Make the quorum dynamic, which needs no restart and cannot be undone: kafka-features.sh"
-                            + " --bootstrap-server "
+                    "Make the quorum dynamic, which needs no restart and cannot be undone: plan"
+                            + " UpgradeRequest.to(KafkaVersion.of(\"" + after.release()
+                            + "\")).alsoFinalize(\"kraft.version\")"
+                            + " for exactly the running release, start it and finalize it"
+                            + " (docs/one-to-three.md#if-your-quorum-is-static). That also finalizes the release's other"
+                            + " features. To raise only this one: kafka-features.sh --bootstrap-server "
                             + after.bootstrapServers(after.listeners().get(0).network())
                             + " upgrade --feature kraft.version=1");
         }
@@ -131,7 +135,11 @@ final class ChangeSteps {
                 "While the other voters are up, stop node " + id + " for good, and remove it with a durability plan: "
                         + policy() + ".retire(Set.of(" + id
                         + ")). Kafka keeps a former controller's registration, which blocks"
-                        + " the finalization of the next upgrade until you renew it, as that upgrade's plan describes.");
+                        + " the finalization of the next upgrade until you renew it, as that upgrade's plan describes."
+                        + (after.release().isAtLeast(4, 2)
+                                ? " With " + NodeProperties.AUTO_JOIN
+                                        + ", the node rejoins the quorum if it is started."
+                                : ""));
     }
 
     private void restart(Map<Integer, NodeEdits> edits) {

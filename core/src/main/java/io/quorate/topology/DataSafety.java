@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-/** Whether acknowledged records survive when nodes are lost together with their disks. */
+/** Whether acknowledged records survive when nodes are lost together with their disks, under the condition in {@link FailureTolerance}. */
 public enum DataSafety {
     /** A replica with the records survives, even if the ISR had shrunk to {@code min.insync.replicas} before the failure. */
     SAFE,

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,6 +26,9 @@ import java.util.TreeSet;
  *       acknowledged records survive if fewer than {@code min.insync.replicas} replicas are lost.
  *   <li>The quorum is kept while more than half of the controllers are left.
  * </ol>
+ *
+ * <p>Data is safe only if no controller votes with an empty disk. A dynamic quorum ensures that once its founding files are replaced by
+ * those of {@link ClusterTopology#changeFrom}. A static quorum has no such protection.
  */
 public final class FailureTolerance {
     private static final int ROWS = 3;
@@ -177,7 +181,20 @@ public final class FailureTolerance {
                 + (controllers == 0
                         ? ""
                         : "; the quorum tolerates " + Text.count(controllersForQuorum(), "controller failure"))
-                + "." + racks;
+                + "." + racks + condition().map(text -> " " + text).orElse("");
+    }
+
+    /** A controller that votes with an empty disk can elect a leader that lacks committed metadata, such as a topic. */
+    private Optional<String> condition() {
+        return switch (topology.quorum()) {
+            case STATIC ->
+                Optional.of("A static quorum lets an empty disk vote, so data is safe only if a controller"
+                        + " that lost its disk stays down until the others have a leader and have caught up.");
+            case DYNAMIC ->
+                Optional.of("Data is safe only if the founding format command is replaced after the first"
+                        + " start, by that of changeFrom(quorate.topology()).topology().");
+            case ZOOKEEPER -> Optional.empty();
+        };
     }
 
     /** {@return the tolerance as a text table for a runbook; the table is also valid Markdown} */
@@ -195,7 +212,7 @@ public final class FailureTolerance {
                     "writes " + word(degraded.writes()) + "; " + words(degraded.data()) + "; quorum "
                             + (degraded.quorumKept() ? "kept" : "lost")));
         });
-        return text.toString();
+        return text + condition().map(words -> "\n" + words + "\n").orElse("");
     }
 
     private static String word(Outcome.Writes writes) {

@@ -8,6 +8,9 @@ import java.util.stream.Collectors;
 
 /** Derives the static configuration of a node from its topology. */
 final class NodeProperties {
+    /** With this, a controller adds itself to the voters, and replaces the entry of its lost disk. */
+    static final String AUTO_JOIN = "controller.quorum.auto.join.enable";
+
     private NodeProperties() {}
 
     static Map<String, String> of(ClusterTopology topology, TopologyNode node) {
@@ -26,6 +29,10 @@ final class NodeProperties {
         all.putAll(topology.durability().brokerConfigs(topology.release()));
         topology.security().ifPresent(security -> new SecurityProperties(topology, security).addTo(all));
         all.putAll(topology.properties());
+        if (!node.isController() && Boolean.parseBoolean(all.get(AUTO_JOIN))) {
+            // Kafka would refuse to start this node.
+            all.remove(AUTO_JOIN);
+        }
         return all;
     }
 
@@ -53,6 +60,9 @@ final class NodeProperties {
                     topology.controllers().stream()
                             .map(voter -> topology.endpoint(voter, listener).toString())
                             .collect(Collectors.joining(",")));
+            if (node.isController() && topology.release().isAtLeast(4, 2)) {
+                all.put(AUTO_JOIN, "true");
+            }
         }
     }
 

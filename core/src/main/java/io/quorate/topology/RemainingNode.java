@@ -111,7 +111,7 @@ final class RemainingNode {
         former.endpoints().forEach((name, endpoint) -> {
             if (!endpoint.equals(endpoints.get(name))) {
                 problems.add(subject + " has the listener " + name + " at " + endpoint + ", but the topology has "
-                        + endpoints + SEPARATELY);
+                        + endpoints + (before.offline().contains(node.nodeId()) ? replacement() : SEPARATELY));
             }
         });
         String protocols = former.properties().getOrDefault("listener.security.protocol.map", "");
@@ -122,6 +122,17 @@ final class RemainingNode {
                 }
             }
         }
+    }
+
+    /** A node that is down cannot get another address from a rolling restart. */
+    private String replacement() {
+        String start = ": the node is down, so declare it as it is. If its machine is lost, ";
+        if (node.isController() && before.quorum() == QuorumKind.STATIC) {
+            return start + "give the new one the same address, because the quorum is static";
+        }
+        return start + "put the new addresses into the node's file from that change, start it, "
+                + (node.isController() ? "restore its vote with a durability plan, " : "")
+                + "and then declare them. Or add a node under a new id, and retire this one";
     }
 
     private void settings(List<String> problems) {
@@ -227,8 +238,18 @@ final class RemainingNode {
                             || after.properties().containsKey(key))
                     .filter(key -> isUndisclosed(key) && !overrides.keeps(key))
                     .forEach(keys::add);
+            if (lacksDefaultAutoJoin()) {
+                keys.add(NodeProperties.AUTO_JOIN);
+            }
         }
         return NodeEdits.of(keys, properties);
+    }
+
+    /** That is worth no restart of its own, so the node gets the setting when it restarts for another reason. */
+    private boolean lacksDefaultAutoJoin() {
+        return properties.containsKey(NodeProperties.AUTO_JOIN)
+                && !after.properties().containsKey(NodeProperties.AUTO_JOIN)
+                && !former.properties().containsKey(NodeProperties.AUTO_JOIN);
     }
 
     boolean hidesSuperUsers() {
@@ -259,6 +280,9 @@ final class RemainingNode {
         });
         keys.addAll(overrides.outdatedInFile());
         keys.removeIf(overrides::keeps);
+        if (lacksDefaultAutoJoin()) {
+            keys.remove(NodeProperties.AUTO_JOIN);
+        }
         return keys;
     }
 

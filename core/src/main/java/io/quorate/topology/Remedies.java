@@ -6,6 +6,10 @@ final class Remedies {
     static final String OVERRIDES =
             " In a running cluster, topic configs and dynamic defaults override the file, so change those too.";
 
+    static final String REPLACE_FOUNDING_FILES = "If a node still has the format command that founded the cluster,"
+            + " an empty disk can erase data. Replace it from this change's topology(), and recreate containers one at"
+            + " a time (docs/topology.md#after-the-first-start).";
+
     private Remedies() {}
 
     /** New controllers that start from files for a new cluster can form a second quorum. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,15 +79,15 @@ public final class TopologyChange {
     private final List<Step> steps;
     private final List<String> warnings;
     private final Map<Integer, NodeEdits> edits;
-    private final boolean skipsSuperUsers;
+    private final List<String> notes;
 
     private TopologyChange(
             ClusterTopology topology,
             List<Step> steps,
             List<String> warnings,
             Map<Integer, NodeEdits> edits,
-            boolean skipsSuperUsers) {
-        this.skipsSuperUsers = skipsSuperUsers;
+            List<String> notes) {
+        this.notes = List.copyOf(notes);
         this.edits = Map.copyOf(edits);
         this.topology = topology;
         this.steps = List.copyOf(steps);
@@ -126,7 +127,20 @@ public final class TopologyChange {
         Map<Integer, NodeEdits> edits = NodeEdits.byNode(remaining);
         boolean skipsSuperUsers = remaining.entrySet().stream()
                 .anyMatch(node -> node.getValue().hidesSuperUsers() && !edits.containsKey(node.getKey()));
-        return new TopologyChange(after, steps.inOrder(edits), List.copyOf(warnings), edits, skipsSuperUsers);
+        List<String> notes = new ArrayList<>();
+        // Kafka does not report how a node formats its storage, so this cannot be a step.
+        if (before.quorum() == QuorumKind.DYNAMIC && declared.isForNewCluster()) {
+            notes.add(Remedies.REPLACE_FOUNDING_FILES);
+        }
+        if (before.namespace().isPresent() && remaining.size() < before.nodes().size()) {
+            notes.add("Before the first step, apply a policies.yaml that was generated with forbidEvictions(), and keep"
+                    + " it until the retired pods are gone. Otherwise a drain can evict two nodes at once.");
+        }
+        if (skipsSuperUsers) {
+            notes.add("Brokers do not report super.users, so it was not compared. To change it, use"
+                    + " UpgradeRequest.restart().change(...).");
+        }
+        return new TopologyChange(after, steps.inOrder(edits), List.copyOf(warnings), edits, notes);
     }
 
     /**
@@ -211,10 +225,7 @@ public final class TopologyChange {
         for (int i = 0; i < steps.size(); i++) {
             text.append("\n  ").append(i + 1).append(". ").append(steps.get(i).describe());
         }
-        if (skipsSuperUsers) {
-            text.append("\nBrokers do not report super.users, so it was not compared. To change it, use"
-                    + " UpgradeRequest.restart().change(...).");
-        }
+        notes.forEach(note -> text.append('\n').append(note));
         warnings.forEach(warning -> text.append("\nWarning: ").append(warning));
         return text.toString();
     }

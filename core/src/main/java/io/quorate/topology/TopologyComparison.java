@@ -143,6 +143,7 @@ final class TopologyComparison {
             return;
         }
         Map<String, String> declared = new TreeMap<>(DeclaredConfigs.of(topology));
+        declared.keySet().retainAll(topology.nodeProperties(nodeId).keySet());
         BrokerSettings settings = BrokerSettings.of(configs);
         declared.forEach((key, value) -> {
             ConfigValue found = settings.overriding(key)

@@ -64,7 +64,7 @@ groups:
       severity: warning
     annotations:
       summary: "Broker {{ $labels.broker_id }} is not online"
-      action: "Start it. Free space on a full disk first, and format a new one (KRaft). If the broker will not come back, move its replicas and unregister it."
+      action: "Start it. Free space on a full disk first. With a new disk, first recover the offline partitions that have another replica, then format it (KRaft). If the broker will not come back, move its replicas and unregister it."
   - alert: KafkaBrokersMissing
     expr: "kafka_cluster_brokers < kafka_cluster_brokers_expected"
     for: "2m"
@@ -72,7 +72,7 @@ groups:
       severity: warning
     annotations:
       summary: "Only {{ $value }} brokers are online"
-      action: "Start the brokers that are missing. Free space on a full disk first, and format a new one (KRaft)."
+      action: "Start the brokers that are missing. Free space on a full disk first. With a new disk, first recover the offline partitions that have another replica, then format it (KRaft)."
   - alert: KafkaLogDirFailed
     expr: "kafka_log_dir_online == 0"
     for: "1m"
@@ -104,7 +104,7 @@ groups:
       severity: critical
     annotations:
       summary: "{{ $value }} partitions have no leader: they cannot be read or written"
-      action: "Start the broker that the monitor names first. An unclean election loses records."
+      action: "Start the broker that the monitor names first, if its disk is intact: an empty one can erase the other replicas. An unclean election loses records."
   - alert: KafkaPartitionsUnderMinIsr
     expr: "kafka_under_min_isr_partitions{topic=\"__total__\"} > 0"
     for: "2m"

@@ -291,9 +291,9 @@ class RestartSafetyTest {
                         (ReassignmentGoal.decommission) and unregister it (Reassignments.unregister).
                         - quorum would have 1 of 3 voters caught up [1], and a majority is 2. Wait until every other controller is \
                         caught up (quorate.observe().quorum()), or add controllers. If a controller is permanently lost, start a \
-                        new one and run a DurabilityPolicy that retires the old one (remove-controller and add-controller), or in a \
+                        new one and run a DurabilityPolicy that retires the old one (Reassignments.plan), or in a \
                         static quorum start a new node with the same id and address, once a \
-                        majority has caught up. A controller with a new disk must be removed and added, too.
+                        majority has caught up. A controller with a new disk regains its vote through a durability plan.
                         - topics could not be read: UNREACHABLE (TimeoutException: no answer). Fix the cause and observe the cluster \
                         again; an unknown state is never treated as safe.""");
         assertThat(new Verdict.Safe().describe()).isEqualTo("Safe.");

@@ -90,7 +90,9 @@ class PartitionHealthTest {
         assertThat(offline(health).startFirst()).containsExactly(new StartFirst(2, 1, Recovery.NOTHING_LOST, false));
         assertThat(health.describe())
                 .contains("1 partition (orders-0) has no leader")
-                .contains("Start broker 2 first, to recover 1 partition: it has every committed record.");
+                .contains(
+                        "Start broker 2 first, to recover 1 partition: it has every committed record if its disk is intact.",
+                        "Do not start a broker with an empty disk");
     }
 
     @Test

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Test;
 
 /** Changes from a running cluster. {@code RenderedClusterIT} and {@code GrowthGuideIT} read real ones. */
 class ObservedPredecessorTest {
+    private static final String UNCHANGED =
+            "Cluster kafka already has this topology.\n" + Remedies.REPLACE_FOUNDING_FILES;
+
     private final ClusterTopology declared = ClusterTopology.builder("q1Sh-9_ISia_zwGINzRvyQ")
             .release("4.4.0")
             .quorum(QuorumKind.DYNAMIC)
@@ -31,7 +34,7 @@ class ObservedPredecessorTest {
             .build();
 
     /** What brokers report that run from the topology's files, with further settings. An empty value removes one. */
-    private static ClusterTopology running(ClusterTopology topology, Map<String, String> further, Set<Integer> down) {
+    static ClusterTopology running(ClusterTopology topology, Map<String, String> further, Set<Integer> down) {
         return running(topology, further, down, Map.of());
     }
 
@@ -100,7 +103,7 @@ class ObservedPredecessorTest {
                         .build()
                         .changeFrom(live)
                         .describe())
-                .isEqualTo("Cluster kafka already has this topology.");
+                .isEqualTo(UNCHANGED);
     }
 
     @Test
@@ -121,7 +124,7 @@ class ObservedPredecessorTest {
         ClusterTopology live = withDefault(with("log.retention.ms", "2592000000"), "log.retention.ms", "2592000000");
 
         assertThat(with("log.retention.ms", "1000").changeFrom(live).describe()).contains("may delete records");
-        assertThat(declared.changeFrom(live).describe()).isEqualTo("Cluster kafka already has this topology.");
+        assertThat(declared.changeFrom(live).describe()).isEqualTo(UNCHANGED);
         TopologyChange hours = with("log.retention.hours", "2160").changeFrom(live);
         assertThat(hours.removedSettings(1)).isEmpty();
         assertThat(hours.describe())
@@ -154,8 +157,7 @@ class ObservedPredecessorTest {
                 .asString()
                 .contains("Configs.cluster()).set(\"min.insync.replicas\", \"2\")");
         assertThat(declared.changeFrom(withDefault(weak, key, "2")).warnings()).isEmpty();
-        assertThat(weak.changeFrom(withDefault(weak, key, "1")).describe())
-                .isEqualTo("Cluster kafka already has this topology.");
+        assertThat(weak.changeFrom(withDefault(weak, key, "1")).describe()).isEqualTo(UNCHANGED);
     }
 
     @Test
@@ -377,7 +379,7 @@ class ObservedPredecessorTest {
                         .build()
                         .changeFrom(live)
                         .describe())
-                .isEqualTo("Cluster kafka already has this topology.");
+                .isEqualTo(UNCHANGED);
     }
 
     @Test

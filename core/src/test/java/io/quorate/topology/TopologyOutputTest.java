@@ -39,7 +39,11 @@ class TopologyOutputTest {
     @Test
     void thePageHasTheToleranceTableOfItsSample() throws IOException {
         assertThat(Files.readString(Path.of("../docs/topology.md")))
-                .contains(threeRacks.failureTolerance().table());
+                .contains(threeRacks.toBuilder()
+                        .quorum(QuorumKind.DYNAMIC)
+                        .build()
+                        .failureTolerance()
+                        .table());
     }
 
     @Test
