@@ -61,8 +61,10 @@ final class OnCallGuide {
         Reassignments moves = Reassignments.of(quorate)
                 .throttle(DataRate.ofMegabytesPerSecond(50))
                 .journal(FileJournal.in(Path.of("target/reassignment-journal")));
-        DurabilityPlan plan =
-                moves.plan(DurabilityPolicy.builder().retire(Set.of(4)).build());
+        DurabilityPlan plan = moves.plan(DurabilityPolicy.builder()
+                .controllers(3) // as many voters as before the loss
+                .retire(Set.of(4))
+                .build());
         System.out.println(plan.describe());
         moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
     }

@@ -20,14 +20,11 @@ import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.ClusterTopologyBuilder;
 import io.quorate.topology.QuorumKind;
 import io.quorate.topology.TopologyChange;
-import io.quorate.topology.TopologyNode;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -191,7 +188,7 @@ class GrowthGuideIT {
     void aStaticQuorumIsMadeDynamicFirst() throws Throwable {
         startFromGeneratedFiles(QuorumKind.STATIC);
         replaceNodeOne(growFromATopology(() -> {
-            makeTheQuorumDynamic();
+            run(sample("alsoFinalize"), Map.of());
             hosts.start(3, 2);
         }));
 
@@ -204,7 +201,7 @@ class GrowthGuideIT {
         hosts.write(1, "format.sh", Files.readString(directory.resolve("node-1/format.sh")));
         hosts.copyFiles(2, 3);
         startTheNewNodes.execute();
-        awaitBrokers(1, 2, 3);
+        hosts.awaitBrokers(1, 2, 3);
         run(sample("DurabilityPlan plan") + sample("restartFor"), Map.of("TopologyChange growth", growth));
         assertMatches(growth, 1, 2, 3);
         return growth;
@@ -212,7 +209,7 @@ class GrowthGuideIT {
 
     private void growWithoutATopology(ConfigChange change) throws Exception {
         hosts.start(2, 3);
-        awaitBrokers(1, 2, 3);
+        hosts.awaitBrokers(1, 2, 3);
         run(sample("DurabilityPlan plan"), Map.of());
         assertANewTopicIsWritable("between");
         // The restart is refused while that topic has one replica.
@@ -265,12 +262,12 @@ class GrowthGuideIT {
 
     private void fillAndRetireTheFourth() throws Exception {
         hosts.start(4);
-        awaitBrokers(1, 2, 3, 4);
+        hosts.awaitBrokers(1, 2, 3, 4);
         run(sample("addBrokers"), Map.of());
         aged.assertKept();
         run(sample("decommission"), Map.of());
         hosts.stop(4);
-        awaitBrokers(1, 2, 3);
+        hosts.awaitBrokers(1, 2, 3);
         awaitEveryReplicaInSync(1, 2, 3);
         assertNothingLost();
     }
@@ -278,11 +275,13 @@ class GrowthGuideIT {
     /** Follows the steps that a change lists for a controller. */
     private void replaceNodeOne(TopologyChange growth) throws Exception {
         loseNodeOne();
-        TopologyChange swap =
-                growth.topology().withBrokers(combined(4)).withoutBroker(1).changeFrom(quorate.topology());
+        TopologyChange swap = growth.topology()
+                .withBrokers(hosts.combined(4))
+                .withoutBroker(1)
+                .changeFrom(quorate.topology());
         generate(swap.topology(), 4);
         hosts.start(4);
-        awaitBrokers(1, 2, 3, 4);
+        hosts.awaitBrokers(1, 2, 3, 4);
         moves.start(moves.plan(ReassignmentGoal.decommission(1))).await(RUN).requireSuccess();
         hosts.stop(1);
         workload.awaitTraffic(LONG);
@@ -314,7 +313,8 @@ class GrowthGuideIT {
         String local = NODE.matcher(samples)
                 .replaceAll(node -> Matcher.quoteReplacement(onLoopback(Integer.parseInt(node.group(1)))))
                 .replace("\"CLIENT\"", "\"" + listener + "\"")
-                .replace("\"4.4.0\")", "\"" + release + "\")" + quick)
+                .replace("release(\"4.4.0\")", "release(\"4.4.0\")" + quick)
+                .replace("4.4.0", release)
                 .replace("writeFiles(", "new Helper().writeFiles(");
         List<Object> results = new ArrayList<>();
         Map<String, Object> variables = new HashMap<>(more);
@@ -345,18 +345,8 @@ class GrowthGuideIT {
                 + "/data\").toString())";
     }
 
-    private TopologyNode combined(int id) {
-        return TopologyNode.combined(id)
-                .host("127.0.0.1")
-                .bindAddress("127.0.0.1")
-                .port("CLIENT", hosts.port(id, "CLIENT"))
-                .port("CONTROLLER", hosts.port(id, "CONTROLLER"))
-                .logDir(hosts.home(id).resolve("data").toString())
-                .build();
-    }
-
     private void assertMatches(TopologyChange change, Integer... nodes) throws Exception {
-        awaitBrokers(nodes);
+        hosts.awaitBrokers(nodes);
         assertVoters(nodes);
         awaitEveryReplicaInSync(nodes);
         assertThat(change.topology().difference(quorate.observe()).differences())
@@ -389,7 +379,10 @@ class GrowthGuideIT {
                 ClusterTopology.builder(OwnFiles.CLUSTER_ID).release(release).quorum(quorum);
         OwnFiles.QUICK.forEach(one::property);
         startTheFirstNode(() -> generate(
-                one.property("log.retention.hours", "720").node(combined(1)).build(), 1));
+                one.property("log.retention.hours", "720")
+                        .node(hosts.combined(1))
+                        .build(),
+                1));
     }
 
     private void connect() throws Exception {
@@ -418,7 +411,7 @@ class GrowthGuideIT {
                 "metadata.max.age.ms", 1000,
                 "request.timeout.ms", 5000,
                 "default.api.timeout.ms", 10_000)));
-        awaitBrokers(1);
+        hosts.awaitBrokers(1);
         connect();
         aged = new AgedTopics(admin, addresses(1, 2, 3));
         aged.add(10, 1);
@@ -436,10 +429,7 @@ class GrowthGuideIT {
     /** The new nodes are a majority of the new topology. They get the time for several elections, and must hold none. */
     private void startWithoutNodeOne() throws Exception {
         hosts.start(3, 2);
-        for (int id : List.of(2, 3)) {
-            Await.until(
-                    () -> assertThat(isListening(hosts.port(id, "CONTROLLER"))).isTrue());
-        }
+        hosts.awaitControllerPorts(2, 3);
         String controllers = "127.0.0.1:" + hosts.port(2, "CONTROLLER") + ",127.0.0.1:" + hosts.port(3, "CONTROLLER");
         try (Admin direct = Admin.create(Map.of(
                 "bootstrap.controllers", controllers, "request.timeout.ms", 8000, "default.api.timeout.ms", 8000))) {
@@ -449,20 +439,10 @@ class GrowthGuideIT {
 
     private void loseNodeOne() throws Exception {
         hosts.kill(1);
-        awaitBrokers(2, 3);
+        hosts.awaitBrokers(2, 3);
         workload.awaitTraffic(LONG);
         hosts.start(1);
         awaitEveryReplicaInSync(1, 2, 3);
-    }
-
-    private void awaitBrokers(Integer... nodes) throws Exception {
-        for (int each : nodes) {
-            try (Admin single = Admin.create(Map.of("bootstrap.servers", hosts.address(each)))) {
-                Await.until(() -> assertThat(single.describeCluster().nodes().get())
-                        .map(Node::id)
-                        .containsExactlyInAnyOrder(nodes));
-            }
-        }
     }
 
     private void awaitEveryReplicaInSync(Integer... nodes) throws Exception {
@@ -476,14 +456,6 @@ class GrowthGuideIT {
                     .allSatisfy(partition ->
                             assertThat(partition.isr()).map(Node::id).containsExactlyInAnyOrder(nodes));
         });
-    }
-
-    private static boolean isListening(int port) {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return socket.isConnected();
-        } catch (IOException notYet) {
-            return false;
-        }
     }
 
     private String addresses(int... nodes) {

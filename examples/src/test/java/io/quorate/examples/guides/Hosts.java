@@ -4,8 +4,10 @@ package io.quorate.examples.guides;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.Await;
 import io.quorate.testkit.distribution.Artifacts;
 import io.quorate.testkit.distribution.KafkaDistribution;
+import io.quorate.topology.TopologyNode;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
@@ -19,6 +21,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,6 +34,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
 
 /**
  * Stands in for a user's hosts: a directory for each node, in which a shell runs a guide's start line. A host knows only the files
@@ -57,6 +62,7 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
         script("kafka-storage.sh", "kafka.tools.StorageTool");
         script("kafka-server-start.sh", "kafka.Kafka");
         script("kafka-features.sh", "org.apache.kafka.tools.FeatureCommand");
+        script("kafka-dump-log.sh", "org.apache.kafka.tools.DumpLogSegments");
         Runtime.getRuntime().addShutdownHook(cleanUp);
     }
 
@@ -266,5 +272,39 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
     public void close() {
         killAll();
         Runtime.getRuntime().removeShutdownHook(cleanUp);
+    }
+
+    TopologyNode combined(int id) {
+        return TopologyNode.combined(id)
+                .host("127.0.0.1")
+                .bindAddress("127.0.0.1")
+                .port("CLIENT", port(id, "CLIENT"))
+                .port("CONTROLLER", port(id, "CONTROLLER"))
+                .logDir(home(id).resolve("data").toString())
+                .build();
+    }
+
+    void awaitBrokers(Integer... nodes) throws Exception {
+        for (int each : nodes) {
+            try (Admin single = Admin.create(Map.of("bootstrap.servers", address(each)))) {
+                Await.until(() -> assertThat(single.describeCluster().nodes().get())
+                        .map(Node::id)
+                        .containsExactlyInAnyOrder(nodes));
+            }
+        }
+    }
+
+    void awaitControllerPorts(int... nodeIds) throws Exception {
+        for (int id : nodeIds) {
+            Await.until(() -> assertThat(isListening(port(id, "CONTROLLER"))).isTrue());
+        }
+    }
+
+    private static boolean isListening(int port) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+        } catch (IOException notYet) {
+            return false;
+        }
     }
 }
