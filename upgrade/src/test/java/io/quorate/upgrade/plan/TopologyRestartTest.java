@@ -32,7 +32,11 @@ class TopologyRestartTest {
                 .isEqualTo(Map.of(
                         1,
                         ConfigChange.of(
-                                Map.of("controller.quorum.bootstrap.servers", "kafka-1:9093"),
+                                Map.of(
+                                        "controller.quorum.auto.join.enable",
+                                        "true",
+                                        "controller.quorum.bootstrap.servers",
+                                        "kafka-1:9093"),
                                 Set.of("controller.quorum.voters"))));
     }
 
