@@ -124,7 +124,7 @@ final class FollowerCheck {
         if (!isDecided) {
             context.tracker()
                     .note("Not verified that followers can fetch from broker " + step.nodeId()
-                            + ", because no write through it was seen");
+                            + ", because no write through it was seen; a canary topic would provide one");
         }
     }
 
@@ -154,7 +154,7 @@ final class FollowerCheck {
         }
     }
 
-    /** An abort waits for the verdict if producers may be stalled, because a revert would end that. */
+    /** An abort waits for the verdict, because it completes the restart in progress, and only a revert may end a stall. */
     private void await(Duration sinceElection, ProcessWatch watch, BooleanSupplier isOver) {
         context.poller()
                 .until(
@@ -165,9 +165,7 @@ final class FollowerCheck {
                             if (!isDecided && sinceLogs.isDue(patience()) && rejectsOldLogins()) {
                                 excuse();
                             }
-                            if (leading.hasLasted(FIRST_WRITE) && !isInUse) {
-                                context.signals().safePoint(context.tracker());
-                            }
+
                             return isDecided || isOver.getAsBoolean() || leading.hasLasted(sinceElection);
                         },
                         over -> over);
