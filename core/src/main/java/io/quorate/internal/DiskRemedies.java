@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 public final class DiskRemedies {
     /** Follows the advice to start a broker: one that is down cannot report its disks. */
     public static final String BEFORE_START = "Free space on a full disk first. With a new disk, first recover the"
-            + " offline partitions that have another replica, then format it (KRaft).";
+            + " offline partitions that have another replica, then format it (KRaft), never with the founding command of a dynamic quorum.";
 
     /** Kafka reports a full log dir like a broken one. A last in-sync replica that returns empty truncates the others. */
     public static final String FAILED = "If the disk is full or can be repaired, fix that and restart the broker."

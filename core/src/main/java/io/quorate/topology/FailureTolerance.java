@@ -189,7 +189,8 @@ public final class FailureTolerance {
         return switch (topology.quorum()) {
             case STATIC ->
                 Optional.of("A static quorum lets an empty disk vote, so data is safe only if a controller"
-                        + " that lost its disk stays down until the others have a leader and have caught up.");
+                                + " that lost its disk stays down until the others have a leader and have caught up.")
+                        .filter(any -> topology.controllers().size() > 1);
             case DYNAMIC ->
                 Optional.of("Data is safe only if the founding format command is replaced after the first"
                         + " start, by that of changeFrom(quorate.topology()).topology().");

@@ -130,8 +130,9 @@ final class RemainingNode {
         if (node.isController() && before.quorum() == QuorumKind.STATIC) {
             return start + "give the new one the same address, because the quorum is static";
         }
-        return start + "put the new addresses into the node's file from that change, start it, "
-                + (node.isController() ? "restore its vote with a durability plan, " : "")
+        return start
+                + "call changeFrom with the old addresses, put the new ones into the node's generated file, start it, "
+                + (node.isController() ? "restore its vote with a durability plan unless it rejoins by itself, " : "")
                 + "and then declare them. Or add a node under a new id, and retire this one";
     }
 

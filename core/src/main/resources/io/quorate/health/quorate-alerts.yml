@@ -64,7 +64,7 @@ groups:
       severity: warning
     annotations:
       summary: "Broker {{ $labels.broker_id }} is not online"
-      action: "Start it. Free space on a full disk first. With a new disk, first recover the offline partitions that have another replica, then format it (KRaft). If the broker will not come back, move its replicas and unregister it."
+      action: "Start it. Free space on a full disk first. With a new disk, first recover the offline partitions that have another replica, then format it (KRaft), never with the founding command of a dynamic quorum. If the broker will not come back, move its replicas and unregister it."
   - alert: KafkaBrokersMissing
     expr: "kafka_cluster_brokers < kafka_cluster_brokers_expected"
     for: "2m"
@@ -72,7 +72,7 @@ groups:
       severity: warning
     annotations:
       summary: "Only {{ $value }} brokers are online"
-      action: "Start the brokers that are missing. Free space on a full disk first. With a new disk, first recover the offline partitions that have another replica, then format it (KRaft)."
+      action: "Start the brokers that are missing. Free space on a full disk first. With a new disk, first recover the offline partitions that have another replica, then format it (KRaft), never with the founding command of a dynamic quorum."
   - alert: KafkaLogDirFailed
     expr: "kafka_log_dir_online == 0"
     for: "1m"

@@ -67,6 +67,13 @@ class FoundingTest {
                 .noneMatch(file -> file.content().contains(" --initial-controllers"));
         assertThat(fixed.changeFrom(fixed).describe()).doesNotContain("format command");
         assertThat(fixed.failureTolerance().table()).contains("lets an empty disk vote");
+        assertThat(ClusterTopology.builder(fixed.clusterId())
+                        .combined(1)
+                        .durability(Durability.of(1, 1))
+                        .build()
+                        .failureTolerance()
+                        .table())
+                .doesNotContain("empty disk");
     }
 
     @Test
