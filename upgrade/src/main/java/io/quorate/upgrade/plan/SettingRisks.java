@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-
 import io.quorate.cluster.Claim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
