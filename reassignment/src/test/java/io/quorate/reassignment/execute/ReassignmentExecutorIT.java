@@ -210,16 +210,16 @@ class ReassignmentExecutorIT extends LiveReassignments {
         Numbers.fill(cluster().clientConfig(), "reverted", 2, 12);
         AtomicBoolean done = new AtomicBoolean();
 
-        ReassignmentResult result =
-                run(builder().throttle(DataRate.ofMegabytesPerSecond(1)), target.plan(admin()), (run, event) -> {
-                    if (event instanceof ReassignmentEvent.Advanced advanced
-                            && advanced.progress().copied().bytes() > 0
-                            && done.compareAndSet(false, true)) {
-                        set(ConfigResource.Type.TOPIC, "reverted", "follower.replication.throttled.replicas", "");
-                    } else if (event instanceof ReassignmentEvent.ThrottleNoticed) {
-                        run.throttle(DataRate.ofMegabytesPerSecond(50));
-                    }
-                });
+        // The leaders' throttle alone must hold the copy, and Kafka allows a burst of ten seconds at the rate.
+        ReassignmentResult result = run(builder().throttle(CRAWL), target.plan(admin()), (run, event) -> {
+            if (event instanceof ReassignmentEvent.Advanced advanced
+                    && advanced.progress().copied().bytes() > 0
+                    && done.compareAndSet(false, true)) {
+                set(ConfigResource.Type.TOPIC, "reverted", "follower.replication.throttled.replicas", "");
+            } else if (event instanceof ReassignmentEvent.ThrottleNoticed) {
+                run.throttle(DataRate.ofMegabytesPerSecond(50));
+            }
+        });
 
         assertThat(result.isSuccess()).as(result.describe()).isTrue();
         assertThat(events)
