@@ -66,7 +66,7 @@ public final class BrokerCertificates {
         brokers.forEach(broker -> reads.add(() -> presentedAt(broker.endpoint())));
         Map<Integer, X509Certificate> found = new TreeMap<>();
         List<Gap> gaps = new ArrayList<>();
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, Background::thread);
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS, SharedWork::thread);
         try {
             List<Future<X509Certificate>> results = threads.invokeAll(reads, timeout.toMillis(), TimeUnit.MILLISECONDS);
             for (int i = 0; i < brokers.size(); i++) {

@@ -46,7 +46,7 @@ final class MetadataStore {
         synchronized (this) {
             if (question.isDone() && !answeredAt.equals(connections.get())) {
                 awaited = Deadline.after(calls.callTimeout().dividedBy(20));
-                question = Background.start(() -> {
+                question = SharedWork.start(() -> {
                     kind = ask(calls);
                     answeredAt = connections.get();
                     return kind;
@@ -56,7 +56,7 @@ final class MetadataStore {
             wait = awaited.cap(limit);
         }
         if (kind != Kind.ZOOKEEPER) {
-            var unused = Background.endsWithin(asked, wait);
+            var unused = SharedWork.endsWithin(asked, wait);
         }
         Kind known = kind;
         return known == Kind.UNKNOWN || known == Kind.ZOOKEEPER;

@@ -31,7 +31,7 @@ final class ZooKeeperGuard {
     private final AdminConnection connection;
     private final ZooKeeperProbe probe;
     private final Executor inTurn = new ThreadPoolExecutor(
-            0, 1, TICK.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), Background::thread);
+            0, 1, TICK.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), SharedWork::thread);
 
     ZooKeeperGuard(AdminConnection connection, ZooKeeperProbe probe) {
         this.connection = connection;
@@ -92,7 +92,7 @@ final class ZooKeeperGuard {
                 return false;
             }
             Duration limit = due.cap(connection.requestTimeout());
-            boolean ended = Background.endsWithin(send(keys, limit), limit.plus(connection.requestTimeout()));
+            boolean ended = SharedWork.endsWithin(send(keys, limit), limit.plus(connection.requestTimeout()));
             List<K> lost = ended ? keys.stream().filter(unanswered::containsKey).toList() : keys;
             if (lost.isEmpty()) {
                 keys.stream()

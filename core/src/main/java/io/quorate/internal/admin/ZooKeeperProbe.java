@@ -74,7 +74,7 @@ final class ZooKeeperProbe {
             CompletableFuture<?> last = round;
             round = CompletableFuture.completedFuture(true);
             last.join();
-            round = Background.start(() -> run(request));
+            round = SharedWork.start(() -> run(request));
         }
         return request == null;
     }
@@ -141,7 +141,7 @@ final class ZooKeeperProbe {
                 .toCompletionStage()
                 .toCompletableFuture();
         boolean held = false;
-        while (!Background.endsWithin(sent, held ? connection.requestTimeout() : HELD)) {
+        while (!SharedWork.endsWithin(sent, held ? connection.requestTimeout() : HELD)) {
             if ((wanted || !held) && metadataChanged(calls)) {
                 return true;
             }
@@ -181,7 +181,7 @@ final class ZooKeeperProbe {
         AdminCalls brief = new AdminCalls(calls.admin(), connection.requestTimeout()).withoutRetries();
         CompletableFuture<Optional<Node>> first = new CompletableFuture<>();
         CompletableFuture<?> all = CompletableFuture.allOf(candidates.stream()
-                .map(node -> Background.start(
+                .map(node -> SharedWork.start(
                         () -> !MetadataStore.isKRaft(brief, node.id()) && first.complete(Optional.of(node))))
                 .toArray(CompletableFuture<?>[]::new));
         try {

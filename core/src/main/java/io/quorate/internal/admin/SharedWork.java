@@ -11,8 +11,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Work that several callers share, and that may outlast each of their deadlines. */
-final class Background {
-    private Background() {}
+final class SharedWork {
+    private SharedWork() {}
 
     static Thread thread(Runnable work) {
         Thread thread = new Thread(work, "quorate-admin-guard");
