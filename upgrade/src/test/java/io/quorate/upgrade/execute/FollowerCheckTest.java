@@ -20,6 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,5 +203,30 @@ class FollowerCheckTest {
                 .start(isRequested ? simulation.restart("sasl.jaas.config", "new") : plainRestart())
                 .throwIfFailed();
         assertThat(cluster.rounds).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaderThatReportsNoHighWatermarksStopsTheRunButNotItsRollback(boolean rollsBack) {
+        cluster.highWatermark = () -> {
+            if (cluster.node(2).starts > 1) {
+                throw new OffsetNotAvailableException("not caught up");
+            }
+            return committed;
+        };
+        UpgradePlan plan = simulation.restart(KEYSTORE, "right");
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Could not verify that broker 2 works");
+        assertThat(simulation.start(plan).outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(cluster.rounds).containsExactly(Set.of(2));
+
+        if (rollsBack) {
+            assertThat(simulation.rollBack(plan).throwIfFailed().describe())
+                    .contains("Could not verify that broker 2 works");
+        } else {
+            cluster.highWatermark = () -> committed;
+            simulation.start(plan).throwIfFailed();
+            assertThat(cluster.rounds).hasSize(3);
+        }
     }
 }

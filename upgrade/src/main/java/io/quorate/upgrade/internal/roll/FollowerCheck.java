@@ -34,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>A high watermark that advances under its lead proves it, because every follower in the ISR has then fetched.
  *   <li>Otherwise only the ISRs tell, once the leader has had the time to shrink them. The run waits that long if the broker has taken
  *       records that are not committed, and for the first broker of a secured cluster.
+ *   <li>If neither can be read for that long, the run stops.
  *   <li>In any other case the run goes on, with a note.
  * </ol>
  */
@@ -109,7 +110,7 @@ final class FollowerCheck {
         if (!isDecided && isUnsettled) {
             // A new leader reports no high watermark until its followers have fetched what it had before.
             lost.doubt();
-            await(shrinkTime(), watch, () -> !isUnsettled);
+            requireSettled(watch);
         }
         if (!isDecided && isInUse && hasTakenRecords()) {
             awaitIsrs(watch);
@@ -148,10 +149,34 @@ final class FollowerCheck {
                         RunControl.RUNNING,
                         "followers to fetch from broker " + step.nodeId() + ", at most " + Text.duration(shrinkTime()));
         await(shrinkTime(), watch, () -> false);
+        if (!isDecided && isUnsettled) {
+            requireSettled(watch);
+        }
         context.tracker().control(RunControl.RUNNING, "");
-        if (!isDecided && !isUnsettled) {
+        if (!isDecided) {
             decide();
         }
+    }
+
+    /** Unchanged ISRs prove nothing about a leader that does not answer. A rollback goes on, because it may be the repair. */
+    private void requireSettled(ProcessWatch watch) {
+        await(leading.elapsed().plus(shrinkTime()), watch, () -> !isUnsettled);
+        if (isDecided || !isUnsettled) {
+            return;
+        }
+        String seen = "Could not verify that broker " + step.nodeId()
+                + " works, because the high watermarks or ISRs of the partitions that it leads could not be read for "
+                + Text.duration(shrinkTime()) + ".";
+        if (!context.update().restores(roll)) {
+            context.tracker().failed(step.nodeId(), "does not answer as a leader");
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    List.of(
+                            seen,
+                            "No further nodes were restarted. Check the broker's log and its connections to the other nodes. Then repeat the call, or roll back."));
+        }
+        context.tracker().warn(seen);
+        isDecided = true;
     }
 
     /** An abort waits for the verdict, because it completes the restart in progress, and only a revert may end a stall. */

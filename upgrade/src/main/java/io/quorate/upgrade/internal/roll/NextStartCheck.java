@@ -150,6 +150,11 @@ record NextStartCheck(RunContext context, Roll roll) {
     void afterStart(NodeStep step) {
         int node = step.nodeId();
         Map<String, Optional<String>> loaded = step.role().isBroker() ? loaded(node) : Map.of();
+        if (loaded.isEmpty() && step.role().isBroker()) {
+            context.tracker()
+                    .note("Not verified which settings broker " + node
+                            + " started with, because its configs could not be read");
+        }
         if (loaded.isEmpty() || context.journal().isDone(Action.EXPECTED_SETTINGS, String.valueOf(node))) {
             return;
         }
