@@ -27,6 +27,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * Times the housekeeping runbook of the examples beside the same steps as Kafka's tools, each in a new JVM. It is in this module
  * because the tools are on its test class path. The arguments are the rounds (5) and the class path of the examples (their jar).
+ *
+ * <p>The JVMs use G1 and 256 MB, without the shell scripts. A discarded round precedes the measured ones.
  */
 public final class RunbookBenchmark {
     /** The heap and the collector that Kafka's scripts ask for; both sides get them. */

@@ -28,6 +28,17 @@ import org.apache.kafka.clients.producer.Producer;
  *
  * <p>The seed fixes the choices, but not Kafka's timing or placement, so a broken rule is reported with the story of the steps.
  * {@code -Dwalk.story=true} prints the story of every step.
+ *
+ * <p>The seed chooses Kafka 2.6 or 3.5 with ZooKeeper, or 3.8.0, 3.9, 4.0, 4.1 or 4.4; small disks; tiered storage (from 3.9); claims with
+ * {@code TopicJournal}; and one broker's retention.
+ *
+ * <p>An operation is a change of topics or configs, the start-up check, a reset, a backup or restore, a reassignment with any goal, a
+ * durability run, an election, a restart with a setting, its rollback, or an upgrade. A third go through a ticket, and a second tool works
+ * beside a third of the runs.
+ *
+ * <p>In an event, a broker or the active controller is killed, frozen or cut off for up to 42 s, a disk fails or nearly fills, topics come
+ * and go, another client reassigns, the run is cancelled, or its tool ends and another resumes. Two operations that both change topics,
+ * leaders or nodes are an event for each other.
  */
 public final class Walk {
     private static final int STEPS_BETWEEN_UPGRADES = 30;

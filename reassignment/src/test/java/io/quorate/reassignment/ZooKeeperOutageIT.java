@@ -62,7 +62,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Kafka rides out an outage of ZooKeeper, unless requests hold all its handlers. The brokers' thread dumps count those. */
+/**
+ * Kafka rides out an outage of ZooKeeper, unless requests hold all its handlers. The brokers' thread dumps count those. Of a broker's eight
+ * handlers, at most two may wait: on 2.8.2 under monitors with the starter's defaults, and on 3.9.2 for each kind of request and for
+ * concurrent callers.
+ */
 @Tag("full")
 class ZooKeeperOutageIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

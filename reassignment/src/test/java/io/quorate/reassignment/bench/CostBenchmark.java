@@ -10,7 +10,13 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** Prints the KB of small jobs as a real cluster grows. The arguments are even numbers of topics, ascending. */
+/**
+ * Prints the KB of small jobs as a real cluster grows. The arguments are even numbers of topics, ascending. Each topic has three partitions
+ * of two replicas, and 1.5 groups without members.
+ *
+ * <p>{@code Admin} reports free space only with all of a broker's replicas, so a waiting run reads large brokers less often: every 2 to 20
+ * s. While other moves wait for their turn, it also reads all topics every 15 s.
+ */
 public final class CostBenchmark {
     private CostBenchmark() {}
 

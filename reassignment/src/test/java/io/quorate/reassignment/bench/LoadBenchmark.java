@@ -16,7 +16,10 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** Prints the load table of {@code docs/benchmarks.md}. The argument is the first seed; 1 if there is none. */
+/**
+ * Prints the load table of {@code docs/benchmarks.md}. The argument is the first seed; 1 if there is none. {@link BusyCluster} generates
+ * the traffic. Before a rebalance, a quarter of the topics use the newer brokers.
+ */
 final class LoadBenchmark {
     enum Planner {
         TOTALS_ONLY,

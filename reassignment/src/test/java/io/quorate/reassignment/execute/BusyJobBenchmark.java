@@ -10,7 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Prints the simulated long jobs of {@code docs/benchmarks.md}: with the default limits, or, given {@code fixed}, with fixed ones. */
+/**
+ * Prints the simulated long jobs of {@code docs/benchmarks.md}: with the default limits, or, given {@code fixed}, with fixed ones. The
+ * executor polls every 20 s. Partitions have up to 200 GB, and producers replace their contents once per retention time. The hot partition
+ * gets 30 MB/s for four hours. The four disks end about 70 % full.
+ *
+ * <p>{@code fixed} runs the first five jobs with 1, 2, 3, 4, 6 and 20 copies per broker, for at most 48 hours.
+ */
 public final class BusyJobBenchmark {
     private static final List<Integer> LIMITS = List.of(1, 2, 3, 4, 6, 20);
 

@@ -28,6 +28,9 @@ import org.apache.kafka.clients.admin.NewTopic;
  * count up, until the time is over.
  *
  * <p>Arguments: minutes (60), the first seed (random).
+ *
+ * <p>Nodes have 256 MiB each, and topics three replicas. Each workload has an idempotent and a transactional producer of 100 records a
+ * second; every tenth transaction is aborted. A fault is held for 1 to 8 s. The published run used OpenJDK 17.0.15.
  */
 final class ReliabilityRun {
     private static final Duration ROUND = Duration.ofMinutes(2);

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Costs are scaled so that taking an average partition from a broker that is 50 % above its band gains about 1, whatever the size of
  * the cluster. The bands and weights were chosen with the load benchmark (docs/benchmarks.md).
+ *
+ * <p>With rates, a topic with a hot partition is spread by traffic instead of by count. Without them, size stands in for traffic when
+ * leaders are chosen.
  */
 final class Objective {
     private static final double TRAFFIC_BAND = 0.03;
