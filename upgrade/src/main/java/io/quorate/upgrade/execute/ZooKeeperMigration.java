@@ -27,9 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Migrates a running cluster from ZooKeeper to KRaft (KIP-866). The migration uses the safety checks and the journal of a
@@ -131,6 +133,9 @@ public final class ZooKeeperMigration {
      * controllers, so a later migration begins from scratch. If you request an abort or a pause while control passes from the KRaft
      * controllers to a broker, the request is deferred until that handover is complete.
      *
+     * <p>Kafka can lose changes that it should write to ZooKeeper. The rollback therefore restarts the active controller, which writes all
+     * metadata again, and compares the topics. If ZooKeeper still differs, the run ends as {@link Outcome#BLOCKED} and names the repair.
+     *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if the migration is finalized, or another run is unfinished; nothing was changed
@@ -224,6 +229,11 @@ public final class ZooKeeperMigration {
             @Override
             public Observed<Map<String, String>> controllerConfig(int nodeId) {
                 return quorum.config(nodeId);
+            }
+
+            @Override
+            public Observed<Map<ConfigResource, Map<String, String>>> dynamicConfigs(Set<ConfigResource> resources) {
+                return quorum.dynamicConfigs(resources);
             }
         };
         MigrationAccess access =

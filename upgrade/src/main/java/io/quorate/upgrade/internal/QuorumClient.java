@@ -12,12 +12,16 @@ import io.quorate.upgrade.internal.secret.Secrets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,6 +96,25 @@ public final class QuorumClient implements AutoCloseable {
         } catch (KafkaException e) {
             return Observed.unavailable(AdminErrors.gap("configs of controller " + nodeId, e));
         }
+    }
+
+    /** The dynamic configs of topics or of the cluster. A broker in migration mode would report those in ZooKeeper. */
+    public Observed<Map<ConfigResource, Map<String, String>>> dynamicConfigs(Set<ConfigResource> resources) {
+        try {
+            return ask(client -> new AdminCalls(client, callTimeout)
+                    .configs()
+                    .describe(resources, key -> key, QuorumClient::ownValues)
+                    .observed(ConfigResource::name));
+        } catch (KafkaException e) {
+            return Observed.unavailable(AdminErrors.gap("configs at the controllers", e));
+        }
+    }
+
+    private static Map<String, String> ownValues(ConfigResource resource, Config config) {
+        return config.entries().stream()
+                .filter(entry -> entry.value() != null
+                        && (resource.isDefault() || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG))
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
     /** The quorum of this cluster as its controllers see it. They support few requests, so {@code ClusterObserver} cannot ask them. */

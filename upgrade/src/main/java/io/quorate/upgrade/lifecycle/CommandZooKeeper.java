@@ -35,7 +35,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
      * Returns an instance that runs the given ZooKeeper shell command.
      *
      * @param shell the program and its arguments. To access a single znode, Quorate appends {@code get}, {@code set} or {@code delete} and
-     *     a path. To read or write the state znodes of partitions, Quorate appends nothing and writes the commands to the program's
+     *     a path. To read or write many znodes, Quorate appends nothing and writes the commands to the program's
      *     standard input. {@code docker exec} and {@code kubectl exec} therefore need {@code -i}
      * @return the instance; each command times out after one minute
      * @throws IllegalArgumentException if no program is given, or if an argument is blank or ends with a colon, such as {@code zk1:}.
@@ -121,12 +121,17 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
 
     @Override
     public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
-        return new ShellPartitionStates(shell, timeout).read(partitions);
+        return new ShellScripts(shell, timeout).read(partitions);
     }
 
     @Override
     public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
-        return new ShellPartitionStates(shell, timeout).write(states);
+        return new ShellScripts(shell, timeout).write(states);
+    }
+
+    @Override
+    public Map<String, Optional<String>> readAll(Set<String> paths) {
+        return new ShellScripts(shell, timeout).readAll(paths);
     }
 
     private Finished run(String... arguments) {
@@ -135,7 +140,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
         try {
             return CommandRunner.run(NO_NODE, command, "", timeout);
         } catch (LifecycleException e) {
-            throw ShellPartitionStates.notFinished(shell, timeout, e);
+            throw ShellScripts.notFinished(shell, timeout, e);
         }
     }
 

@@ -8,7 +8,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads and changes the znodes that a migration to KRaft and its rollback need. These are the three znodes listed in {@link Place} and the
- * state znode of each partition. Use {@link CommandZooKeeper}, or implement this interface with your own ZooKeeper client. An
+ * state znode of each partition; a rollback also reads topics and configs.
+ * Use {@link CommandZooKeeper}, or implement this interface with your own ZooKeeper client. An
  * implementation should also override the default methods.
  */
 public interface ZooKeeperNodes {
@@ -114,5 +115,17 @@ public interface ZooKeeperNodes {
      */
     default Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
         return Set.of();
+    }
+
+    /**
+     * Reads znodes below {@code /brokers/topics} and {@code /config}, which a rollback compares with the KRaft metadata. The default
+     * implementation reads nothing. A rollback continues without the znodes that are left out, and names them in a warning.
+     *
+     * @param paths paths below the {@code chroot}; there may be two for each topic of the cluster
+     * @return the JSON data for each path, or empty if the znode does not exist; without the znodes that ACLs hide
+     * @throws ZooKeeperException on any other failure
+     */
+    default Map<String, Optional<String>> readAll(Set<String> paths) {
+        return Map.of();
     }
 }

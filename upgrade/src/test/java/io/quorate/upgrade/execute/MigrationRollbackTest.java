@@ -8,7 +8,9 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.ControllerProbe;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
@@ -129,7 +131,7 @@ class MigrationRollbackTest {
     void saysThatAControllerWhichDoesNotStopMayLeaveTheClusterWithoutOne() {
         operator.run(Mode.ROLL, Outcome.ROLLED);
         operator.afterCall = call -> {
-            if (call.equals("stop 4")) {
+            if (isHandover(call)) {
                 operator.migration.simulation.lifecycle().shutdown = Duration.ofHours(1);
             }
         };
@@ -155,7 +157,7 @@ class MigrationRollbackTest {
     void anAbortWaitsUntilABrokerIsTheController() {
         operator.run(Mode.ROLL, Outcome.ROLLED);
         operator.afterCall = call -> {
-            if (call.equals("stop 4")) {
+            if (isHandover(call)) {
                 operator.execution.join().abort();
             }
         };
@@ -263,5 +265,12 @@ class MigrationRollbackTest {
         assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED).describe())
                 .contains("is finalized");
         assertThat(operator.calls).isEmpty();
+    }
+
+    /** The earlier stops of a controller are those of the sync. */
+    private boolean isHandover(String call) {
+        return call.equals("stop 4")
+                && new MigrationJournal(new RunJournal(operator.journal.read(SimulatedCluster.ID), cluster))
+                        .isInFailback();
     }
 }

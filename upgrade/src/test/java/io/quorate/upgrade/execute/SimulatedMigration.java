@@ -25,6 +25,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * ZooKeeper and the controllers' part in a migration, without processes: brokers 1 to 3, controllers 4 to 6. Like the cluster it
@@ -44,6 +45,14 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
 
     String clusterId = SimulatedCluster.ID;
     boolean showsPartitionStates = true;
+
+    /** The znodes that differ from KRaft's metadata; empty for a missing one. */
+    final Map<String, Optional<String>> outdated = new HashMap<>();
+
+    final Set<String> hidden = new HashSet<>();
+
+    /** Whether every write of the active controller fails. */
+    boolean isStalled;
 
     /** Runs whenever time passes. */
     Runnable meanwhile = () -> {};
@@ -177,7 +186,9 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
             cluster.partitions.get(0).epochs.changeInKraft(epochGap + 1);
         }
         up.forEach(node -> cluster.node(node).hasCopy = true);
-        copied = cluster.logEnd;
+        if (!isStalled) {
+            copied = cluster.logEnd;
+        }
     }
 
     private void elect(int broker) {
@@ -225,7 +236,27 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
     public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
         Map<TopicPartition, PartitionState> states = new HashMap<>();
         cluster().epochs(partitions).forEach((partition, epochs) -> states.put(partition, epochs.znode()));
+        states.keySet()
+                .removeIf(partition -> Optional.empty().equals(outdated.get("/brokers/topics/" + partition.topic())));
         return showsPartitionStates ? states : Map.of();
+    }
+
+    @Override
+    public Map<String, Optional<String>> readAll(Set<String> paths) {
+        Map<String, Optional<String>> znodes = new HashMap<>();
+        paths.forEach(path -> znodes.put(path, Optional.empty()));
+        for (SimulatedPartition partition : cluster().partitions) {
+            znodes.put(
+                    "/brokers/topics/" + partition.topic,
+                    Optional.of("{\"partitions\":{\"0\":[1,2,3]},\"adding_replicas\":{\"0\":[3]},\"topic_id\":\""
+                            + new Uuid(partition.incarnation, partition.topic.hashCode()) + "\"}"));
+            znodes.put(
+                    "/config/topics/" + partition.topic,
+                    Optional.of("{\"config\":{\"retention.ms\":\" -01\",\"cleanup.policy\":\"compact, delete\"}}"));
+        }
+        znodes.putAll(outdated);
+        znodes.keySet().removeIf(path -> !showsPartitionStates || hidden.contains(path) || !paths.contains(path));
+        return znodes;
     }
 
     @Override

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.PartitionState;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -120,6 +121,24 @@ class CommandZooKeeperTest {
     @Test
     void aShellThatGetsNoInputReadsNoPartitionStates() {
         assertThat(printing(HELLO, 0).readPartitionStates(Set.of(partition(0)))).isEmpty();
+    }
+
+    @Test
+    void tellsHiddenZnodesFromMissingAndEmptyOnes() {
+        CommandZooKeeper zooKeeper = answering("""
+                case $b in
+                /hidden) echo "Insufficient permission : $b";;
+                /missing) echo "Node does not exist: $b";;
+                /lost) echo "KeeperErrorCode = ConnectionLoss for $b";;
+                /empty) echo null; echo "dataVersion = 0";;
+                *) echo "{$b}"; echo "dataVersion = 0";;
+                esac
+                """);
+
+        assertThat(zooKeeper.readAll(Set.of("/a", "/hidden", "/missing", "/empty")))
+                .isEqualTo(Map.of("/a", Optional.of("{/a}"), "/missing", Optional.empty(), "/empty", Optional.of("")));
+        assertThatExceptionOfType(ZooKeeperException.class).isThrownBy(() -> zooKeeper.readAll(Set.of("/a", "/lost")));
+        assertThat(printing(HELLO, 0).readAll(Set.of("/a"))).isEmpty();
     }
 
     private static TopicPartition partition(int index) {

@@ -34,16 +34,20 @@ public final class StateZnodes {
         String json = Objects.requireNonNull(
                         zooKeeper.readPartitionStates(Set.of(partition)).get(partition))
                 .json();
-        Process process = new ProcessBuilder(shell)
+        run(cluster, List.of("delete " + path, "create " + path + " " + json));
+    }
+
+    static void run(TestCluster cluster, List<String> commands) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(TestClusterMigration.shell(cluster))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
             try (Writer script = process.outputWriter(StandardCharsets.UTF_8)) {
-                script.write("delete " + path + "\ncreate " + path + " " + json + "\n");
+                script.write(String.join("\n", commands) + "\n");
             }
             if (!process.waitFor(1, TimeUnit.MINUTES) || process.exitValue() != 0) {
-                throw new IllegalStateException("The ZooKeeper shell did not recreate " + path);
+                throw new IllegalStateException("The ZooKeeper shell failed on " + commands);
             }
         } finally {
             process.destroyForcibly();

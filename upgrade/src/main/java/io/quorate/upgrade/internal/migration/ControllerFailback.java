@@ -225,7 +225,7 @@ final class ControllerFailback {
         return new RequiredReads(context).quorum();
     }
 
-    /** Waits until ZooKeeper has every change that the quorum had made when this began. */
+    /** Waits until the quorum has processed every change that it had made when this began. See {@link ZooKeeperSync} for those that it dropped. */
     void awaitZooKeeperHasAll() {
         long end = quorum().leadership().highWatermark();
         context.await(

@@ -7,6 +7,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.internal.roll.NodeStop;
+import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -16,6 +17,7 @@ import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ final class Controllers {
     static final String LOST = "'If the controllers are lost' in docs/zookeeper-to-kraft.md";
 
     private static final String SETTINGS = "controller settings/";
+    private static final String FAILOVER = "controller failover";
 
     private final RunContext context;
     private final MigrationScope scope;
@@ -108,6 +111,56 @@ final class Controllers {
         awaitQuorum();
     }
 
+    /** Whether controllers are missing, and no majority is left if one more stops. */
+    boolean isAtRisk() {
+        int missing = notFollowing().size();
+        return missing > 0 && ids().size() - missing - 1 <= ids().size() / 2;
+    }
+
+    /** Returns false, and does nothing, if the lifecycle could not start the active controller again. */
+    boolean restartActive() {
+        int active =
+                awaitLeader() ? new RequiredReads(context).quorum().leadership().leaderId() : -1;
+        if (!in(ProcessState.RUNNING).contains(active) || storageDoubt(active).isPresent()) {
+            return false;
+        }
+        new RunClaims(context).recover(Set.of(active), () -> {
+            context.journal().intend(Action.MIGRATION, FAILOVER, Map.of("controller", String.valueOf(active)));
+            stopAllBut(ids().stream().filter(node -> node != active).toList());
+            completeRestart();
+        });
+        return true;
+    }
+
+    boolean isRestartPending() {
+        return context.journal().isIntended(Action.MIGRATION, FAILOVER)
+                && !context.journal().isDone(Action.MIGRATION, FAILOVER);
+    }
+
+    /** Starts the controller that {@link #restartActive} has stopped. */
+    void completeRestart() {
+        int node = Integer.parseInt(context.journal()
+                .intent(Action.MIGRATION, FAILOVER)
+                .orElseThrow()
+                .getOrDefault("controller", ""));
+        if (context.status(node).isStopped()) {
+            // A file that was prepared for the finalization would finalize the migration.
+            context.lifecycle()
+                    .applyConfig(
+                            context.journal().fence(),
+                            node,
+                            ConfigChange.of(Map.of(MigrationSettings.FLAG, "true"), Set.of()));
+            restart(List.of(node));
+        }
+        context.journal().done(Action.MIGRATION, FAILOVER, Map.of());
+    }
+
+    private Optional<Gap> storageDoubt(int node) {
+        return context.lifecycle().clusterId(node).gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
+                .findFirst();
+    }
+
     private void awaitQuorum() {
         context.await("every controller to join the quorum", context.settings().nodeTimeout(), () -> {
             List<String> missing = notFollowing();
@@ -167,10 +220,12 @@ final class Controllers {
 
     /** Starts the stopped controllers as they are. Never one with empty storage: an empty quorum deletes every topic from ZooKeeper. */
     void restart() {
-        for (int node : stopped()) {
-            Optional<Gap> doubt = context.lifecycle().clusterId(node).gaps().stream()
-                    .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
-                    .findFirst();
+        restart(stopped());
+    }
+
+    private void restart(List<Integer> nodes) {
+        for (int node : nodes) {
+            Optional<Gap> doubt = storageDoubt(node);
             if (doubt.isPresent()) {
                 context.tracker()
                         .warn("Controller " + node + " was not started: "
@@ -215,10 +270,10 @@ final class Controllers {
         new RunClaims(context).recover(Set.copyOf(ids()), () -> stopAllBut(unknown));
     }
 
-    private void stopAllBut(List<Integer> unknown) {
+    private void stopAllBut(List<Integer> spared) {
         for (int node : ids()) {
             NodeStatus status = context.lifecycle().status(node);
-            if (!status.isStopped() && !unknown.contains(node)) {
+            if (!status.isStopped() && !spared.contains(node)) {
                 context.tracker().note("Stopping controller " + node);
                 NodeStop.perform(context, node, status.startId().orElse("")).ifPresent(failure -> {
                     throw new RunStoppedException(

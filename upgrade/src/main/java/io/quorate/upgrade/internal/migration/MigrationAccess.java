@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** What a migration reads beyond an upgrade: the signs of the given brokers, the quorum from the controllers, and ZooKeeper. */
 public record MigrationAccess(
@@ -35,6 +36,8 @@ public record MigrationAccess(
         Optional<String> otherQuorum();
 
         Observed<Map<String, String>> controllerConfig(int nodeId);
+
+        Observed<Map<ConfigResource, Map<String, String>>> dynamicConfigs(Set<ConfigResource> resources);
     }
 
     /** For a decision that rests on one read: repeats it if a running node did not respond. */

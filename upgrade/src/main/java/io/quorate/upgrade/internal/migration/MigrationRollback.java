@@ -93,6 +93,7 @@ final class MigrationRollback {
                 && !steps().failback().isDone()) {
             steps().failback().elect();
         }
+        steps().completeControllerRestart();
         if (journal.interruptedNodes().isEmpty()) {
             return;
         }
@@ -165,14 +166,37 @@ final class MigrationRollback {
             }
             scope = checks.withZooKeeperConnect(scope);
             checks.requireReversibleBrokers(scope, signs);
-            // Also proves that the migration is not finalized, whatever flag the controllers have.
-            steps().failback().awaitZooKeeperHasAll();
         }
         if (!isChecked) {
             checks.requirePartitionStates(steps());
             isChecked = true;
         }
+        // A broker reads its configs from ZooKeeper as soon as it is back in migration mode, so both steps need this.
+        if (!hasQuorum) {
+            steps().sync().warnWithoutQuorum();
+        } else if (!kraft.isEmpty() || steps().failback().isCopied()) {
+            sync(kraft);
+        }
         return kraft.isEmpty() ? MigrationStep.HAND_OVER : MigrationStep.BACK_TO_MIGRATION;
+    }
+
+    private void sync(Set<Integer> kraft) {
+        int active = steps().failback().activeController().orElse(-1);
+        // Without no-op records, nothing shows the end of a sync.
+        if (scope.controllers().contains(active)
+                && context.status(active).isRunning()
+                && "0"
+                        .equals(access.details()
+                                .controllerConfig(active)
+                                .orElse(Map.of())
+                                .get(ZooKeeperSync.IDLE_INTERVAL))) {
+            steps().failback().awaitZooKeeperHasAll();
+            steps().sync().compareOnly();
+        } else if (kraft.isEmpty()) {
+            steps().sync().perform();
+        } else {
+            steps().sync().beforeBrokersReturn();
+        }
     }
 
     /** {@code /controller} is missing during an election. */

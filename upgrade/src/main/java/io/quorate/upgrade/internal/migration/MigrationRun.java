@@ -86,6 +86,7 @@ public final class MigrationRun {
         checks.requireOwnControllers(scope);
         steps().completeInterrupted();
         checks.requireOwnZooKeeper(scope);
+        steps().completeControllerRestart();
         StepHistory history = new StepHistory();
         boolean isReplanned = false;
         while (true) {
@@ -141,6 +142,7 @@ public final class MigrationRun {
         // Once a controller has lost its flag it may be the active one, and ZooKeeper is no longer written to.
         if (phase == MigrationPhase.DUAL_WRITE && signs.controllersWithoutFlag().isEmpty()) {
             checks.requireOwnZooKeeper(scope);
+            steps().completeControllerRestart();
             checks.requireExecutable(scope.plan());
             checks.warnOfInheritedSettings(scope);
             steps().failback().awaitZooKeeperHasAll();

@@ -217,6 +217,21 @@ final class MigrationSteps {
         return new ControllerFailback(in(rolls.controllers()), scope, zooKeeper, partitionEpochs());
     }
 
+    ZooKeeperSync sync() {
+        return new ZooKeeperSync(
+                context,
+                zooKeeper,
+                controllers(),
+                new ZooKeeperComparison(in(Era.ZOOKEEPER, rolls.controllers()), zooKeeper, access.details()));
+    }
+
+    /** Starts a controller that an interrupted sync has left down. */
+    void completeControllerRestart() {
+        if (controllers().isRestartPending() && failback().isQuorumInCharge()) {
+            controllers().completeRestart();
+        }
+    }
+
     Takeover takeover() {
         return new Takeover(context, scope, failback());
     }
@@ -234,6 +249,9 @@ final class MigrationSteps {
             // The next step replaces the record of an interrupted restart, so a broker that is down could be forgotten.
             journal.interruptedNodes().stream().filter(this::isStopped).forEach(node -> context.lifecycle()
                     .start(context.journal().fence(), node));
+            context.tracker()
+                    .warn("ZooKeeper was not compared with KRaft, because the brokers have no current metadata. "
+                            + ZooKeeperSync.CHECK);
             begin(MigrationStep.HAND_OVER);
             failback().electWithoutMetadata();
         } else if (failback().isCopied()) {

@@ -12,10 +12,12 @@ import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.PartitionState;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
@@ -70,7 +72,19 @@ final class PartitionEpochs {
         Set<TopicPartition> sample = partitions().stream().limit(SAMPLE).collect(Collectors.toSet());
         Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(sample);
         raiseVersions(states, 1);
-        return sample.isEmpty() || !states.isEmpty();
+        // The sample may consist of partitions that Kafka failed to write.
+        return sample.isEmpty()
+                || !states.isEmpty()
+                || !zooKeeper.readPartitionStates(partitions()).isEmpty()
+                || areMissing(zooKeeper, sample);
+    }
+
+    /** Tells state znodes that do not exist from those that {@code readPartitionStates} cannot read. */
+    static boolean areMissing(ZooKeeperNodes zooKeeper, Set<TopicPartition> partitions) {
+        Set<String> paths = partitions.stream()
+                .map(each -> "/brokers/topics/" + each.topic() + "/partitions/" + each.partition() + "/state")
+                .collect(Collectors.toSet());
+        return Collections.frequency(zooKeeper.readAll(paths).values(), Optional.empty()) == paths.size();
     }
 
     /**

@@ -53,6 +53,11 @@ record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements Zo
         return answered(() -> nodes.writePartitionStates(states));
     }
 
+    @Override
+    public Map<String, Optional<String>> readAll(Set<String> paths) {
+        return answered(() -> nodes.readAll(paths));
+    }
+
     private <T> T answered(Supplier<T> call) {
         List<T> answer = new ArrayList<>();
         context.await("ZooKeeper to respond", context.settings().nodeTimeout(), () -> {

@@ -433,4 +433,13 @@ public final class AdminGateway implements ClusterGateway {
     public HeldClaim claim(Claims.Work work, Set<Integer> nodes, String purpose) {
         return quorate.claims().takeForRun(work, nodes, purpose);
     }
+
+    @Override
+    public List<String> metricsSubscriptions() {
+        try {
+            return calls.withoutRetries().configs().metricsSubscriptions().get();
+        } catch (KafkaException e) {
+            return List.of();
+        }
+    }
 }

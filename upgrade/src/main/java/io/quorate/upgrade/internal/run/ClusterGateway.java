@@ -166,4 +166,9 @@ public interface ClusterGateway {
     default HeldClaim claim(Claims.Work work, Set<Integer> nodes, String purpose) {
         return HeldClaim.none();
     }
+
+    /** The client metrics subscriptions; none if the broker that is asked cannot list them. */
+    default List<String> metricsSubscriptions() {
+        return List.of();
+    }
 }

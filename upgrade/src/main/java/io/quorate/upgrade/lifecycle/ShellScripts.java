@@ -13,24 +13,28 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads and writes partition state znodes with scripts for the ZooKeeper shell, which takes a second or more to start. */
-final class ShellPartitionStates {
+/** Reads and writes many znodes with scripts for the ZooKeeper shell, which takes a second or more to start. */
+final class ShellScripts {
     /** The shell sends one request at a time. This many fit into its timeout of a minute at up to 50 ms each. */
     private static final int BATCH = 1000;
 
     private static final Pattern VERSION = Pattern.compile("dataVersion = (\\d+)");
     private static final Pattern SKIPPED = Pattern.compile("(?:Node does not exist|version No is not valid) ?: (\\S+)");
 
+    private static final Pattern DENIED =
+            Pattern.compile("(?:Insufficient permission|Authentication is not valid) ?: (\\S+)");
+
     private final List<String> shell;
     private final Duration timeout;
 
-    ShellPartitionStates(List<String> shell, Duration timeout) {
+    ShellScripts(List<String> shell, Duration timeout) {
         this.shell = shell;
         this.timeout = timeout;
     }
@@ -58,6 +62,34 @@ final class ShellPartitionStates {
         return states;
     }
 
+    Map<String, Optional<String>> readAll(Set<String> paths) {
+        Map<String, Optional<String>> znodes = new HashMap<>();
+        for (List<String> batch : batches(paths)) {
+            Finished finished = run(batch, path -> "get -s " + path);
+            matches(SKIPPED, finished).forEach(path -> znodes.put(path, Optional.empty()));
+            List<String> found = new ArrayList<>(batch);
+            found.removeAll(znodes.keySet());
+            found.removeAll(matches(DENIED, finished));
+            int answers = versions(finished).size();
+            if (finished.exitCode() == 0 && found.equals(batch) && answers == 0) {
+                return Map.of(); // a wrapper that does not pass on its standard input
+            }
+            if (answers != found.size()) {
+                throw incomplete("read", finished);
+            }
+            String data = "";
+            for (String line : finished.lines()) {
+                if (line.startsWith("{")) {
+                    data = line;
+                } else if (VERSION.matcher(line).matches()) {
+                    znodes.put(found.remove(0), Optional.of(data));
+                    data = "";
+                }
+            }
+        }
+        return znodes;
+    }
+
     Set<TopicPartition> write(Map<TopicPartition, PartitionState> states) {
         Set<TopicPartition> written = new HashSet<>();
         for (List<TopicPartition> batch : batches(states.keySet())) {
@@ -78,16 +110,16 @@ final class ShellPartitionStates {
         return "/brokers/topics/" + partition.topic() + "/partitions/" + partition.partition() + "/state";
     }
 
-    private static List<List<TopicPartition>> batches(Collection<TopicPartition> partitions) {
-        List<TopicPartition> all = List.copyOf(partitions);
-        List<List<TopicPartition>> batches = new ArrayList<>();
+    private static <T> List<List<T>> batches(Collection<T> znodes) {
+        List<T> all = List.copyOf(znodes);
+        List<List<T>> batches = new ArrayList<>();
         for (int from = 0; from < all.size(); from += BATCH) {
             batches.add(all.subList(from, Math.min(all.size(), from + BATCH)));
         }
         return batches;
     }
 
-    private Finished run(List<TopicPartition> batch, Function<TopicPartition, String> command) {
+    private <T> Finished run(List<T> batch, Function<T, String> command) {
         try {
             return CommandRunner.runScript(shell, batch.stream().map(command).toList(), timeout);
         } catch (IOException | LifecycleException e) {
@@ -130,7 +162,7 @@ final class ShellPartitionStates {
                         !line.contains(" INFO ") && !line.matches(".*Picked up .*|at .*|\\{.*|[a-z]\\w+ = \\w.*"))
                 .toList();
         return new ZooKeeperException(
-                "Could not " + verb + " every partition state in ZooKeeper: " + shell.get(0) + " failed with exit code "
+                "Could not " + verb + " every znode in ZooKeeper: " + shell.get(0) + " failed with exit code "
                         + finished.exitCode() + " and output '"
                         + String.join("; ", errors.subList(Math.max(0, errors.size() - 3), errors.size()))
                         + "'. Check that ZooKeeper is up and grants access to /brokers/topics.",
