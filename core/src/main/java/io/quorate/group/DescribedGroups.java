@@ -54,20 +54,28 @@ final class DescribedGroups {
         return asked;
     }
 
-    /** What a listing would say of a group. Empty after any error, and for a classic group of another protocol, such as Connect's. */
-    Optional<ListedGroup> identify(String id) {
-        Observed<ListedGroup> consumer = calls.groups()
+    /** What a listing would say of these groups. Leaves out a group after any error, and a classic one of another protocol, such as Connect's. */
+    Map<String, ListedGroup> identify(Collection<String> ids) {
+        Map<String, ListedGroup> groups = new TreeMap<>();
+        calls.groups()
                 .describeConsumerGroups(
-                        List.of(id),
+                        ids,
                         group -> new ListedGroup(
-                                id, group.type(), group.isSimpleConsumerGroup() ? "" : "consumer", phase(group)))
-                .only()
-                .observed(subject(id));
-        // Brokers before 4.0 describe a missing group as dead. Later ones do not find it, nor a group of another type.
-        Optional<ListedGroup> found = consumer.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.VANISHED)
-                ? identify(id, "share").or(() -> identify(id, "streams"))
-                : consumer.value();
-        return found.filter(group -> group.phase() != GroupPhase.DEAD);
+                                group.groupId(),
+                                group.type(),
+                                group.isSimpleConsumerGroup() ? "" : "consumer",
+                                phase(group)))
+                .forEach((id, reply) -> {
+                    Observed<ListedGroup> consumer = reply.observed(subject(id));
+                    // Brokers before 4.0 describe a missing group as dead. Later ones do not find it, nor one of
+                    // another type.
+                    Optional<ListedGroup> found =
+                            consumer.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.VANISHED)
+                                    ? identify(id, "share").or(() -> identify(id, "streams"))
+                                    : consumer.value();
+                    found.filter(group -> group.phase() != GroupPhase.DEAD).ifPresent(group -> groups.put(id, group));
+                });
+        return groups;
     }
 
     /** The client logs an error if it asks for a type that the cluster has not enabled. */

@@ -108,7 +108,7 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetPlan plan(ResetRequest request) {
-        return run.plan(request);
+        return run.plan(List.of(request)).get(0);
     }
 
     /**
@@ -144,7 +144,7 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetResult apply(ResetPlan plan) {
-        return run.apply(plan);
+        return run.apply(List.of(plan)).get(0);
     }
 
     /**
@@ -168,22 +168,23 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public List<ResetPlan> planAll(Map<String, ? extends ResetTarget> targets) {
-        return new TreeMap<String, ResetTarget>(targets)
+        return run.plan(new TreeMap<String, ResetTarget>(targets)
                 .entrySet().stream()
-                        .map(one -> plan(ResetRequest.builder(one.getKey(), one.getValue())
-                                .build()))
-                        .toList();
+                        .map(one -> ResetRequest.builder(one.getKey(), one.getValue())
+                                .build())
+                        .toList());
     }
 
     /**
-     * Applies plans in order. A refused plan does not stop the others.
+     * Applies plans in order. A refused plan does not stop the others. Each group's members and committed offsets are checked right before
+     * its write. The ids of the topics and the ranges of their logs are shared by the plans, and read again every 10 s.
      *
      * @param plans the plans
      * @return a success if every plan was applied in full
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public OperationResult applyAll(List<ResetPlan> plans) {
-        return OperationResult.allOf(plans.stream().map(this::apply).toList());
+        return OperationResult.allOf(run.apply(List.copyOf(plans)));
     }
 
     static <K, S> Function<K, Recheck> recheck(Observed<S> state, BiFunction<S, K, Recheck> check) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,12 +62,20 @@ final class GroupListings {
 
     /** Asks the group's coordinator. Only if that does not describe it are all groups listed, which other ACLs allow. */
     Observed<Map<String, ListedGroup>> find(String groupId) {
+        return find(Set.of(groupId));
+    }
+
+    Observed<Map<String, ListedGroup>> find(Set<String> ids) {
         AdminCalls brief = calls.briefly();
-        return Optional.of(groupId)
-                .filter(brief.groups()::mayHaveCoordinator)
-                .flatMap(new DescribedGroups(brief)::identify)
-                .map(group -> Observed.present(Map.of(groupId, group)))
-                .orElseGet(() -> read(groupId::equals));
+        Map<String, ListedGroup> found = new DescribedGroups(brief)
+                .identify(
+                        ids.stream().filter(brief.groups().mayHaveCoordinator()).toList());
+        if (found.size() == ids.size()) {
+            return Observed.present(found);
+        }
+        Observed<Map<String, ListedGroup>> listed = read(ids::contains);
+        listed.orElse(Map.of()).forEach(found::putIfAbsent);
+        return found.isEmpty() ? listed : Observed.of(found, listed.gaps());
     }
 
     Observed<Map<String, ListedGroup>> read(Predicate<String> wanted) {

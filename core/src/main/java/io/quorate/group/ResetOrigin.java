@@ -6,13 +6,27 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.PlanOrigin;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Checks that a reset is applied to the cluster and the topics that it was planned for. */
 final class ResetOrigin {
     private ResetOrigin() {}
 
-    static Observed<PlanOrigin> read(AdminCalls calls, ResetPlan plan) {
-        return PlanOrigin.read(calls, plan.changes().stream().map(OffsetChange::partition));
+    /** Gives the present origin of each of these plans. Sends nothing if there are none. */
+    static Function<ResetPlan, Observed<PlanOrigin>> read(AdminCalls calls, List<ResetPlan> plans) {
+        if (plans.isEmpty()) {
+            return plan -> Observed.present(PlanOrigin.UNKNOWN);
+        }
+        return PlanOrigin.ask(calls, topics(plans)).compose(plan -> topics(List.of(plan)));
+    }
+
+    private static Set<String> topics(List<ResetPlan> plans) {
+        return plans.stream()
+                .flatMap(plan -> plan.changes().stream())
+                .map(change -> change.partition().topic())
+                .collect(Collectors.toSet());
     }
 
     static List<ResetProblem> differences(PlanOrigin planned, Observed<PlanOrigin> observed) {

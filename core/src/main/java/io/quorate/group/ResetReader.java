@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.ByPartition;
@@ -25,8 +24,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,44 +46,110 @@ final class ResetReader {
         this.time = time;
     }
 
-    SeenForReset read(ResetRequest request, PrecedingRecords preceding) {
-        Observed<Map<TopicPartition, GroupCommits.Commit>> positions = positions(request.groupId());
-        Observed<Map<TopicPartition, Long>> commits = offsets(positions);
-        Map<TopicPartition, Observed<SeenForReset.Range>> logs = new TreeMap<>(ByPartition.ORDER);
+    /** Reads all commits before the logs, so that no commit is beyond a log end. What the groups share is read once. */
+    Function<ResetRequest, SeenForReset> read(List<ResetRequest> requests, PrecedingRecords preceding) {
+        Set<String> ids = requests.stream().map(ResetRequest::groupId).collect(Collectors.toSet());
+        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(ids);
+        var positions = positions(listed, ids);
         LeaderCalls leaders = calls.leaders(List.of());
-        Set<TopicPartition> meant = meant(leaders, request, commits.orElse(Map.of()), logs);
-        LogEnds ends = ranges(leaders, meant, logs);
-        if (commits.orElse(Map.of()).entrySet().stream()
-                .anyMatch(commit -> logs.get(commit.getKey()) instanceof Observed.Present<SeenForReset.Range> log
-                        && commit.getValue() < log.content().start())) {
-            // The group may have committed and purged its log between the two reads.
-            String id = request.groupId();
-            positions = SettledCommits.read(calls, Map.of(id, listed(id)), any -> ends)
-                    .getOrDefault(id, positions);
-            commits = offsets(positions);
-            LogEnds later = ends.withLaterEnds(leaders, meant, IsolationLevel.READ_UNCOMMITTED);
-            meant.forEach(partition -> logs.put(partition, later.range(partition)));
-        }
-        countDone(positions, logs);
-        return new SeenForReset(
-                group(request.groupId(), commits.gaps()),
-                withHidden(request, commits),
-                logs,
-                leftOut(leaders, request, meant),
-                atTime(leaders, request.target(), meant, preceding));
+        Map<String, Set<TopicPartition>> meant = new HashMap<>();
+        requests.forEach(request -> meant.put(
+                request.groupId(),
+                meant(leaders, request, offsets(of(positions, request)).orElse(Map.of()))));
+        LogEnds ends = settledLogs(leaders, listed, positions, meant);
+        Map<String, Observed<GroupDescription>> described =
+                new DescribedGroups(calls).read(listed.orElse(Map.of()).values());
+        // A reset of all commits misses those in topics that the principal may not describe.
+        Predicate<ResetRequest> takesAll =
+                request -> !request.selects() && of(positions, request).value().isPresent();
+        List<Gap> hidden = requests.stream().anyMatch(takesAll)
+                ? new Visibility(calls).topics().or(this::hiddenTopics).stream().toList()
+                : List.of();
+        Map<ResetTarget, Map<TopicPartition, Observed<Long>>> atTime = new HashMap<>();
+        requests.stream()
+                .collect(Collectors.groupingBy(
+                        ResetRequest::target,
+                        Collectors.flatMapping(request -> of(meant, request).stream(), Collectors.toSet())))
+                .forEach((target, partitions) -> atTime.put(target, atTime(leaders, target, partitions, preceding)));
+        return request -> {
+            Observed<Map<TopicPartition, Long>> commits = offsets(of(positions, request));
+            var logs = ranges(ends, of(meant, request));
+            request.topics().forEach(topic -> leaders.partitionCounts(Set.of(topic))
+                    .gaps()
+                    .forEach(gap -> logs.putIfAbsent(new TopicPartition(topic, 0), Observed.unavailable(gap))));
+            countDone(of(positions, request), logs);
+            var ofTarget = atTime.getOrDefault(request.target(), Map.of());
+            Map<TopicPartition, Observed<Long>> times = of(meant, request).stream()
+                    .filter(ofTarget::containsKey)
+                    .collect(Collectors.toMap(one -> one, ofTarget::get));
+            return new SeenForReset(
+                    standing(request.groupId(), listed, described, commits.gaps()),
+                    takesAll.test(request) ? Observed.of(commits.orElse(Map.of()), hidden) : commits,
+                    logs,
+                    leftOut(leaders, request, of(meant, request)),
+                    times);
+        };
     }
 
-    SeenForReset readAgain(ResetPlan plan) {
-        Map<TopicPartition, Observed<SeenForReset.Range>> logs = new TreeMap<>(ByPartition.ORDER);
-        ranges(
-                calls.leaders(List.of()),
-                plan.changes().stream().map(OffsetChange::partition).collect(Collectors.toSet()),
-                logs);
-        String groupId = plan.request().groupId();
-        // The group last: nobody may have joined while the rest was read.
-        Observed<Map<TopicPartition, GroupCommits.Commit>> positions = positions(groupId);
-        countDone(positions, logs);
-        return new SeenForReset(group(groupId, positions.gaps()), offsets(positions), logs, Map.of());
+    private static <T> T of(Map<String, T> byGroup, ResetRequest request) {
+        return Objects.requireNonNull(byGroup.get(request.groupId()));
+    }
+
+    /** Replaces the positions that are below a log start, because their group may have committed and purged the log between the two reads. */
+    private LogEnds settledLogs(
+            LeaderCalls leaders,
+            Observed<Map<String, ListedGroup>> listed,
+            Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions,
+            Map<String, Set<TopicPartition>> meant) {
+        Set<TopicPartition> all = meant.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        LogEnds ends = LogEnds.ask(leaders, all);
+        Map<String, ListedGroup> behind = new HashMap<>();
+        positions.forEach((id, found) -> offsets(found).orElse(Map.of()).forEach((partition, commit) -> {
+            if (meant.getOrDefault(id, Set.of()).contains(partition)
+                    && ends.range(partition).isComplete()
+                    && ends.startsAfter(partition, commit)) {
+                behind.put(id, listed(listed, id));
+            }
+        }));
+        if (behind.isEmpty()) {
+            return ends;
+        }
+        positions.putAll(SettledCommits.read(calls, behind, any -> ends));
+        return ends.withLaterEnds(leaders, all, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    /** Reads the logs and the groups' types now. The function reads a group's commits and then its members, so call it right before the write. */
+    Function<ResetPlan, SeenForReset> readAgain(List<ResetPlan> plans) {
+        var shared = ranges(plans);
+        Set<String> ids = plans.stream().map(plan -> plan.request().groupId()).collect(Collectors.toSet());
+        Observed<Map<String, ListedGroup>> listed =
+                ids.isEmpty() ? Observed.present(Map.of()) : new GroupListings(calls).find(ids);
+        return plan -> {
+            String id = plan.request().groupId();
+            // The position of a share group is derived from the log end, which must therefore be recent.
+            var logs = GroupCommits.isShare(listed(listed, id)) && plans.size() > 1
+                    ? ranges(List.of(plan))
+                    : new TreeMap<>(shared);
+            logs.keySet().retainAll(partitions(List.of(plan)));
+            var positions = of(positions(listed, Set.of(id)), plan.request());
+            countDone(positions, logs);
+            return new SeenForReset(standingNow(id, listed, positions.gaps()), offsets(positions), logs, Map.of());
+        };
+    }
+
+    /** Looks for the group again unless it is still what it was, because it may have been created or have changed its type. */
+    private Observed<Optional<SeenForReset.Standing>> standingNow(
+            String id, Observed<Map<String, ListedGroup>> earlier, List<Gap> ofCommits) {
+        DescribedGroups groups = new DescribedGroups(calls);
+        var described =
+                groups.read(Stream.ofNullable(earlier.orElse(Map.of()).get(id)).toList());
+        if (described.values().stream().anyMatch(one -> one.value()
+                .map(group -> group.phase() != GroupPhase.DEAD)
+                .orElseGet(() -> one.gaps().get(0).kind() == Gap.Kind.UNREACHABLE))) {
+            return standing(id, earlier, described, ofCommits);
+        }
+        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(id);
+        return standing(id, listed, groups.read(listed.orElse(Map.of()).values()), ofCommits);
     }
 
     /**
@@ -105,17 +172,6 @@ final class ResetReader {
                         Observed.present(new SeenForReset.Range(range.start(), range.end(), Math.max(0, done))));
             }
         });
-    }
-
-    /** A reset of all commits misses those in topics that the principal may not describe. */
-    private Observed<Map<TopicPartition, Long>> withHidden(
-            ResetRequest request, Observed<Map<TopicPartition, Long>> commits) {
-        if (commits.value().isEmpty() || request.selects()) {
-            return commits;
-        }
-        return Observed.of(
-                commits.value().get(),
-                new Visibility(calls).topics().or(this::hiddenTopics).stream().toList());
     }
 
     /** Detects what a made-up name does not, such as a DENY ACL on one topic. That takes all topics and their ACLs. */
@@ -147,11 +203,7 @@ final class ResetReader {
                 .besides(meant);
     }
 
-    private Set<TopicPartition> meant(
-            LeaderCalls leaders,
-            ResetRequest request,
-            Map<TopicPartition, Long> commits,
-            Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
+    private Set<TopicPartition> meant(LeaderCalls leaders, ResetRequest request, Map<TopicPartition, Long> commits) {
         Set<TopicPartition> meant = new HashSet<>(request.partitions());
         if (!request.topics().isEmpty()) {
             Map<String, Integer> counts =
@@ -159,9 +211,6 @@ final class ResetReader {
             for (String topic : request.topics()) {
                 IntStream.range(0, counts.getOrDefault(topic, 0))
                         .forEach(index -> meant.add(new TopicPartition(topic, index)));
-                leaders.partitionCounts(Set.of(topic))
-                        .gaps()
-                        .forEach(gap -> logs.put(new TopicPartition(topic, 0), Observed.unavailable(gap)));
             }
         } else if (!request.selects()) {
             meant.addAll(
@@ -172,14 +221,23 @@ final class ResetReader {
         return meant;
     }
 
-    @CanIgnoreReturnValue
-    private LogEnds ranges(
-            LeaderCalls leaders,
-            Set<TopicPartition> partitions,
-            Map<TopicPartition, Observed<SeenForReset.Range>> logs) {
-        LogEnds ends = LogEnds.ask(leaders, partitions);
+    private static Set<TopicPartition> partitions(List<ResetPlan> plans) {
+        return plans.stream()
+                .flatMap(plan -> plan.changes().stream())
+                .map(OffsetChange::partition)
+                .collect(Collectors.toSet());
+    }
+
+    private SortedMap<TopicPartition, Observed<SeenForReset.Range>> ranges(List<ResetPlan> plans) {
+        Set<TopicPartition> partitions = partitions(plans);
+        return ranges(LogEnds.ask(calls.leaders(List.of()), partitions), partitions);
+    }
+
+    private static SortedMap<TopicPartition, Observed<SeenForReset.Range>> ranges(
+            LogEnds ends, Set<TopicPartition> partitions) {
+        SortedMap<TopicPartition, Observed<SeenForReset.Range>> logs = new TreeMap<>(ByPartition.ORDER);
         partitions.forEach(partition -> logs.put(partition, ends.range(partition)));
-        return ends;
+        return logs;
     }
 
     private Map<TopicPartition, Observed<Long>> atTime(
@@ -198,8 +256,11 @@ final class ResetReader {
      * Whoever has no commits and no members is not there, whatever a release says of it. Kafka leaves groups out of its list that the
      * principal may not describe, silently; only a question for their commits is denied.
      */
-    private Observed<Optional<SeenForReset.Standing>> group(String groupId, List<Gap> ofCommits) {
-        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(groupId);
+    private static Observed<Optional<SeenForReset.Standing>> standing(
+            String groupId,
+            Observed<Map<String, ListedGroup>> listed,
+            Map<String, Observed<GroupDescription>> descriptions,
+            List<Gap> ofCommits) {
         ListedGroup group = listed.orElse(Map.of()).get(groupId);
         if (group == null) {
             return Stream.concat(ofCommits.stream(), listed.gaps().stream())
@@ -208,12 +269,10 @@ final class ResetReader {
                     .<Observed<Optional<SeenForReset.Standing>>>map(Observed::unavailable)
                     .orElseGet(() -> Observed.present(Optional.empty()));
         }
-        Observed<GroupDescription> described = new DescribedGroups(calls)
-                .read(List.of(group))
-                .getOrDefault(
-                        groupId,
-                        Observed.unavailable(
-                                new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response")));
+        Observed<GroupDescription> described = descriptions.getOrDefault(
+                groupId,
+                Observed.unavailable(
+                        new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response")));
         return described
                 .value()
                 .map(one -> Observed.present(Optional.of(new SeenForReset.Standing(
@@ -229,31 +288,35 @@ final class ResetReader {
 
     /** Tells whether it is one, and this kafka-clients can say and write where it is. */
     boolean isShareGroup(String groupId) {
-        return ClientFeature.SHARE_OFFSETS.isAvailable() && GroupCommits.isShare(listed(groupId));
+        return ClientFeature.SHARE_OFFSETS.isAvailable()
+                && GroupCommits.isShare(listed(new GroupListings(calls).find(groupId), groupId));
     }
 
     /** One that is not there is as good as one that only commits. */
-    private ListedGroup listed(String groupId) {
-        return new GroupListings(calls)
-                .find(groupId)
-                .orElse(Map.of())
+    private static ListedGroup listed(Observed<Map<String, ListedGroup>> listed, String groupId) {
+        return listed.orElse(Map.of())
                 .getOrDefault(groupId, new ListedGroup(groupId, GroupType.CLASSIC, "", GroupPhase.DEAD));
     }
 
     Observed<Map<TopicPartition, Long>> commits(String groupId) {
-        return offsets(positions(groupId));
+        return offsets(Objects.requireNonNull(positions(new GroupListings(calls).find(groupId), Set.of(groupId))
+                .get(groupId)));
     }
 
-    private Observed<Map<TopicPartition, GroupCommits.Commit>> positions(String groupId) {
-        ListedGroup group = listed(groupId);
-        Optional<KafkaException> offline =
-                group.phase() == GroupPhase.DEAD ? calls.groups().offlineCoordinator(groupId) : Optional.empty();
-        if (offline.isPresent()) {
-            return Observed.unavailable(AdminErrors.gap("offsets of group " + groupId, offline.get()));
+    private Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions(
+            Observed<Map<String, ListedGroup>> listed, Set<String> ids) {
+        Map<String, Observed<Map<TopicPartition, GroupCommits.Commit>>> positions = new HashMap<>();
+        Map<String, ListedGroup> reachable = new HashMap<>();
+        for (String id : ids) {
+            ListedGroup group = listed(listed, id);
+            Optional<KafkaException> offline =
+                    group.phase() == GroupPhase.DEAD ? calls.groups().offlineCoordinator(id) : Optional.empty();
+            offline.ifPresentOrElse(
+                    error -> positions.put(id, Observed.unavailable(AdminErrors.gap("offsets of group " + id, error))),
+                    () -> reachable.put(id, group));
         }
-        Supplier<Observed<Map<TopicPartition, GroupCommits.Commit>>> asked =
-                new GroupCommits(calls).ask(Map.of(groupId, group)).get(groupId);
-        return Objects.requireNonNull(asked, "asked").get();
+        new GroupCommits(calls).ask(reachable).forEach((id, reply) -> positions.put(id, reply.get()));
+        return positions;
     }
 
     private static Observed<Map<TopicPartition, Long>> offsets(

@@ -9,15 +9,23 @@ import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.time.Time;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 
 /** Plans and applies resets. */
 final class ResetRun {
+    /** How many plans share one reading of topics and logs as they are applied, and for how long. */
+    private static final int SHARING_PLANS = 50;
+
+    private static final Duration SHARING_TIME = Duration.ofSeconds(10);
+
     private final AdminCalls calls;
     private final ResetReader resets;
     private final Time time;
@@ -30,12 +38,27 @@ final class ResetRun {
         this.time = time;
     }
 
-    ResetPlan plan(ResetRequest request) {
-        ResetPlan plan = ResetDecision.of(request, resets.read(request, preceding), time.now());
-        if (!plan.isExecutable() && !plan.needsOnlyAStop()) {
-            return plan;
+    /** Each request is for another group. */
+    List<ResetPlan> plan(List<ResetRequest> requests) {
+        if (requests.isEmpty()) {
+            return List.of();
         }
-        Observed<PlanOrigin> origin = ResetOrigin.read(calls, plan);
+        Function<ResetRequest, SeenForReset> seen = resets.read(requests, preceding);
+        List<ResetPlan> plans = requests.stream()
+                .map(request -> ResetDecision.of(request, seen.apply(request), time.now()))
+                .toList();
+        var origins = ResetOrigin.read(
+                calls, plans.stream().filter(ResetRun::needsOrigin).toList());
+        return plans.stream()
+                .map(plan -> needsOrigin(plan) ? withOrigin(plan, origins.apply(plan)) : plan)
+                .toList();
+    }
+
+    private static boolean needsOrigin(ResetPlan plan) {
+        return plan.isExecutable() || plan.needsOnlyAStop();
+    }
+
+    private static ResetPlan withOrigin(ResetPlan plan, Observed<PlanOrigin> origin) {
         return new ResetPlan(
                 plan.request().withOrigin(origin.value()),
                 plan.changes(),
@@ -46,13 +69,10 @@ final class ResetRun {
     List<ResetPlan> planAll(ResetTarget target) {
         Observed<Map<String, ListedGroup>> listed =
                 GroupReader.list(calls, id -> true, false, calls.leaders(List.of()));
-        List<ResetPlan> plans = new ArrayList<>();
-        for (String groupId : listed.orElse(Map.of()).keySet()) {
-            ResetPlan plan = plan(ResetRequest.builder(groupId, target).build());
-            if (!hasNoCommits(plan)) {
-                plans.add(plan);
-            }
-        }
+        List<ResetPlan> plans = new ArrayList<>(plan(listed.orElse(Map.of()).keySet().stream()
+                .map(groupId -> ResetRequest.builder(groupId, target).build())
+                .toList()));
+        plans.removeIf(ResetRun::hasNoCommits);
         if (!listed.isComplete()) {
             plans.add(new ResetPlan(
                     ResetRequest.builder("*", target).build(), List.of(), ResetOrigin.unreadable(listed)));
@@ -69,21 +89,42 @@ final class ResetRun {
                 && !ResetNotes.mayMissCommits(plan);
     }
 
-    ResetResult apply(ResetPlan plan) {
-        List<ResetProblem> problems = new ArrayList<>(plan.problems());
-        if (problems.isEmpty()) {
-            plan.request()
-                    .origin()
-                    .ifPresent(
-                            origin -> problems.addAll(ResetOrigin.differences(origin, ResetOrigin.read(calls, plan))));
+    List<ResetResult> apply(List<ResetPlan> plans) {
+        List<ResetResult> results = new ArrayList<>();
+        while (results.size() < plans.size()) {
+            results.addAll(
+                    applySome(plans.subList(results.size(), Math.min(plans.size(), results.size() + SHARING_PLANS))));
         }
-        if (!problems.isEmpty()) {
-            return new ResetResult(plan, List.of(), problems);
+        return results;
+    }
+
+    /** Applies the first plan, and those after it until what they share is too old. */
+    private List<ResetResult> applySome(List<ResetPlan> plans) {
+        Predicate<ResetPlan> hasOrigin =
+                plan -> plan.problems().isEmpty() && plan.request().origin().isPresent();
+        var origins = ResetOrigin.read(calls, plans.stream().filter(hasOrigin).toList());
+        Function<ResetPlan, List<ResetProblem>> refusals = plan -> hasOrigin.test(plan)
+                ? ResetOrigin.differences(plan.request().origin().orElseThrow(), origins.apply(plan))
+                : plan.problems();
+        var seen = resets.readAgain(
+                plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList());
+        long since = time.nanos();
+        List<ResetResult> results = new ArrayList<>();
+        for (ResetPlan plan : plans) {
+            List<ResetProblem> problems = refusals.apply(plan);
+            results.add(
+                    problems.isEmpty() ? apply(plan, seen.apply(plan)) : new ResetResult(plan, List.of(), problems));
+            if (time.nanos() - since > SHARING_TIME.toNanos()) {
+                break;
+            }
         }
-        SeenForReset now = resets.readAgain(plan);
+        return results;
+    }
+
+    private ResetResult apply(ResetPlan plan, SeenForReset now) {
         ResetPlan current =
                 StoredReset.afterRetention(plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan, now);
-        problems.addAll(ResetDecision.since(current, now));
+        List<ResetProblem> problems = ResetDecision.since(current, now);
         return problems.isEmpty() && !current.changes().isEmpty()
                 ? write(current, now.isShare())
                 : new ResetResult(current, List.of(), problems);

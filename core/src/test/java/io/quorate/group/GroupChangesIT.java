@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Gap;
+import io.quorate.fixture.Requests;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
 import io.quorate.testkit.junit.KafkaTopic;
 import io.quorate.testkit.junit.KafkaVersions;
 import io.quorate.time.Time;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -68,6 +70,62 @@ class GroupChangesIT {
 
             assertThat(committed(cluster, group)).as(plan.describe()).containsEntry(partition, one.getValue());
         }
+    }
+
+    @Test
+    void manyGroupsShareTheirReads(TestCluster cluster, @KafkaTopic String topic) throws Exception {
+        write(cluster, topic, 10);
+        TopicPartition partition = new TopicPartition(topic, 0);
+        Map<String, ResetTarget> targets = new HashMap<>();
+        for (int number = 0; number < 60; number++) {
+            commit(cluster, topic + number, partition, 5);
+            targets.put(topic + number, new ResetTarget.Timestamp(NOON.plusSeconds(number % 2)));
+        }
+
+        try (Admin admin = Admin.create(cluster.clientConfig())) {
+            GroupChanges groups = GroupChanges.using(admin);
+            groups.applyAll(groups.planAll(targets)).requireSuccess();
+
+            assertThat(Requests.sentBy(admin) / 60).isBetween(2L, 10L);
+        }
+        for (int number = 0; number < 60; number++) {
+            assertThat(committed(cluster, topic + number)).containsEntry(partition, number % 2L);
+        }
+    }
+
+    @Test
+    void whatAGroupDoesWhileOthersAreResetRefusesItAlone(TestCluster cluster, @KafkaTopic String topic)
+            throws Exception {
+        write(cluster, topic, 10);
+        TopicPartition partition = new TopicPartition(topic, 0);
+        Map<String, ResetTarget> targets = new HashMap<>();
+        for (String name : List.of("-first", "-joined", "-moved", "-quiet")) {
+            commit(cluster, topic + name, partition, 5);
+            targets.put(topic + name, new ResetTarget.Earliest());
+        }
+        List<KafkaConsumer<String, String>> members = new ArrayList<>();
+        List<Object> written = new ArrayList<>();
+        Admin admin = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("alterConsumerGroupOffsets")) {
+                        if (written.isEmpty()) {
+                            members.add(member(cluster, topic + "-joined", topic, "one"));
+                            commit(cluster, topic + "-moved", partition, 7);
+                        }
+                        written.add(arguments[0]);
+                    }
+                    return method.invoke(cluster.admin(), arguments);
+                });
+        GroupChanges groups =
+                GroupChanges.builder(admin).callTimeout(Duration.ofMinutes(1)).build();
+
+        try {
+            assertThat(groups.applyAll(groups.planAll(targets)).isSuccess()).isFalse();
+        } finally {
+            members.forEach(KafkaConsumer::close);
+        }
+        assertThat(written).containsExactly(topic + "-first", topic + "-quiet");
+        assertThat(committed(cluster, topic + "-quiet")).containsEntry(partition, 0L);
     }
 
     @Test

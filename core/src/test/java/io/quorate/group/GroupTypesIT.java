@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -107,9 +108,10 @@ class GroupTypesIT {
         assertThat(cluster.admin().listGroups().all().get())
                 .filteredOn(listed -> listed.groupId().startsWith(topic))
                 .hasSize(4)
-                .allSatisfy(listed -> assertThat(byId.identify(listed.groupId()))
+                .allSatisfy(listed -> assertThat(Optional.ofNullable(
+                                byId.identify(List.of(listed.groupId())).get(listed.groupId())))
                         .hasValue(EveryGroup.translator(id -> {}).apply(listed)));
-        assertThat(byId.identify(topic + "-missing")).isEmpty();
+        assertThat(byId.identify(List.of(topic + "-missing"))).isEmpty();
         for (String type : List.of("-classic", "-consumer")) {
             ResetPlan again = changes.plan(ResetRequest.builder(topic + type, new ResetTarget.Current())
                     .build());

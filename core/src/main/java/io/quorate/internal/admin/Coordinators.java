@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -21,10 +22,12 @@ final class Coordinators {
         return of(calls.leaders(List.of()), OFFSETS);
     }
 
-    static boolean mayExist(AdminCalls calls, String groupId) {
+    static Predicate<String> mayExist(AdminCalls calls) {
         LeaderCalls leaders = calls.leaders(List.of());
-        return leaders.partitionCounts(Set.of(OFFSETS)).gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED)
-                && of(leaders, OFFSETS).apply(groupId).isEmpty();
+        boolean hasTopic =
+                leaders.partitionCounts(Set.of(OFFSETS)).gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+        Function<String, Optional<KafkaException>> offline = of(leaders, OFFSETS);
+        return groupId -> hasTopic && offline.apply(groupId).isEmpty();
     }
 
     static Function<String, Optional<KafkaException>> ofTransactions(AdminCalls calls) {

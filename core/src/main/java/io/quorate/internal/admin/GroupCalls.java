@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -139,11 +140,11 @@ public final class GroupCalls {
     }
 
     /**
-     * False if the coordinator is offline, or if looking for it would create {@code __consumer_offsets}. Old brokers, such as 2.6,
+     * False for a group whose coordinator is offline, or if looking for it would create {@code __consumer_offsets}. Old brokers, such as 2.6,
      * create that topic even when it is described.
      */
-    public boolean mayHaveCoordinator(String groupId) {
-        return Coordinators.mayExist(calls, groupId);
+    public Predicate<String> mayHaveCoordinator() {
+        return Coordinators.mayExist(calls);
     }
 
     public <T> Replies<String, T> describeConsumerGroups(
