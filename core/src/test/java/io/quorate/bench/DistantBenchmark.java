@@ -4,9 +4,11 @@ package io.quorate.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.group.ResetTarget;
 import io.quorate.health.HealthStatus;
 import io.quorate.observe.Live;
 import io.quorate.records.RecordQuery;
+import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.testkit.fault.Faults;
@@ -18,23 +20,34 @@ import io.quorate.topic.TopicPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Times a copy, a backup, the start-up check and health beside {@link RawClients}, at a round trip of 100 ms with TLS and SCRAM. */
+/**
+ * Times a copy, a backup, resets, the start-up check and health beside {@link RawClients}, at a round trip of 100 ms with TLS and SCRAM. Each
+ * of 200 groups has read one of ten topics with transactions up to a marker, at one of five positions.
+ */
 public final class DistantBenchmark {
     private static final int PARTITIONS = 6;
     private static final int RECORDS = 30_000;
+    private static final int GROUPS = 200;
+    private static final int TRANSACTIONS = 5;
+    private static final List<String> LEDGERS =
+            IntStream.range(0, 10).mapToObj(number -> "ledger-" + number).toList();
     private static final List<String> TOPICS = List.of("source", "target");
 
     private DistantBenchmark() {}
@@ -44,11 +57,15 @@ public final class DistantBenchmark {
     /**
      * Prints a table of medians.
      *
-     * @param arguments the number of rounds (3), and a regular expression for the names of the jobs (all)
+     * @param arguments the number of rounds (3), a regular expression for the names of the jobs (all), and a release to run with ZooKeeper
      */
     public static void main(String[] arguments) {
         int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 3;
-        try (TestCluster cluster = TestCluster.builder()
+        Layout layout = arguments.length > 2 ? Layout.ZOOKEEPER : Layout.COMBINED;
+        try (TestCluster cluster = (arguments.length > 2
+                                ? TestCluster.builder().version(arguments[2])
+                                : TestCluster.builder())
+                        .layout(layout)
                         .nodes(3)
                         .links()
                         .timeouts(Timeouts.KAFKA_DEFAULTS)
@@ -59,8 +76,9 @@ public final class DistantBenchmark {
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             Map<String, Object> client = cluster.clientConfig();
             fill(quorate);
-            commit(admin, 0);
-            List<Job> jobs = jobs(client).stream()
+            transact(admin, client);
+            commit(admin);
+            List<Job> jobs = jobs(client, layout).stream()
                     .filter(job -> arguments.length < 2 || job.name().matches(arguments[1]))
                     .toList();
             for (Job job : jobs) {
@@ -72,15 +90,14 @@ public final class DistantBenchmark {
             }
             System.out.println("| job | new: raw, s | ours, s | ratio | warm: raw, s | ours, s | ratio |");
             jobs.forEach(job -> measure(job, rounds, client, admin, quorate));
-            System.out.printf(Locale.ROOT, "raw copy with Kafka's batch.size: %.2f s%n", seconds(() -> assertThat(
-                            RawClients.copy(client, "source", "target", 16_384))
-                    .isEqualTo(RECORDS)));
-            commit(admin, 1234);
-            System.out.printf(Locale.ROOT, "warm backup of groups that lag: %.2f s%n", seconds(() -> backup(quorate)));
         }
     }
 
-    private static List<Job> jobs(Map<String, Object> client) {
+    private static List<Job> jobs(Map<String, Object> client, Layout layout) {
+        List<String> some =
+                IntStream.range(0, 20).mapToObj(group -> "group-" + group).toList();
+
+        AtomicInteger resets = new AtomicInteger();
         TopicPolicies.Builder declared = TopicPolicies.builder();
         TOPICS.forEach(topic -> declared.topic(TopicPolicy.named(topic)
                 .partitions(PARTITIONS)
@@ -96,20 +113,28 @@ public final class DistantBenchmark {
                                         .copy(RecordQuery.bytes("source"), "target")
                                         .copied())
                                 .isEqualTo(RECORDS)),
-                new Job("backup", RawClients::backup, DistantBenchmark::backup),
+                new Job("backup", admin -> RawClients.backup(admin, layout), DistantBenchmark::backup),
+                new Job("reset", admin -> RawClients.reset(admin, some), quorate -> {
+                    ResetTarget target =
+                            resets.incrementAndGet() % 2 == 0 ? new ResetTarget.Earliest() : new ResetTarget.Offset(1);
+                    var changes = quorate.groupChanges();
+                    changes.applyAll(changes.planAll(
+                                    some.stream().collect(Collectors.toMap(group -> group, group -> target))))
+                            .requireSuccess();
+                }),
                 new Job("start-up check", admin -> RawClients.startUp(admin, TOPICS), quorate -> assertThat(
                                 quorate.topics()
                                         .require(policies, Duration.ofSeconds(30))
                                         .isSuccess())
                         .isTrue()),
-                new Job("health", RawClients::health, quorate -> assertThat(
+                new Job("health", admin -> RawClients.health(admin, layout), quorate -> assertThat(
                                 quorate.health().status())
                         .isNotEqualTo(HealthStatus.UNKNOWN)));
     }
 
     private static void backup(Quorate quorate) {
         var groups = quorate.backup().groups();
-        assertThat(groups.orElse(Map.of()).values()).hasSize(10).allMatch(group -> group.offsets()
+        assertThat(groups.orElse(Map.of()).values()).hasSize(GROUPS).allMatch(group -> group.offsets()
                 .isComplete());
     }
 
@@ -176,14 +201,34 @@ public final class DistantBenchmark {
         quorate.records().send(records).throwIfFailed();
     }
 
-    private static void commit(Admin admin, int lag) {
-        var offsets = IntStream.range(0, PARTITIONS)
-                .boxed()
-                .collect(Collectors.toMap(
-                        number -> new TopicPartition("source", number),
-                        number -> new OffsetAndMetadata(RECORDS / PARTITIONS - lag)));
-        IntStream.range(0, 10)
-                .mapToObj(group -> admin.alterConsumerGroupOffsets("group-" + group, offsets)
+    /** Each transaction has one record in each topic, so markers are at the odd offsets. */
+    private static void transact(Admin admin, Map<String, Object> client) {
+        Live.get(admin.createTopics(LEDGERS.stream()
+                        .map(topic -> new NewTopic(topic, 1, (short) 3))
+                        .toList())
+                .all());
+        Map<String, Object> settings = new HashMap<>(client);
+        settings.put("transactional.id", "ledgers");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            for (int number = 0; number <= TRANSACTIONS; number++) {
+                producer.beginTransaction();
+                LEDGERS.stream()
+                        .map(topic -> producer.send(new ProducerRecord<>(topic, "entry")))
+                        .toList()
+                        .forEach(Live::get);
+                producer.commitTransaction();
+            }
+        }
+    }
+
+    private static void commit(Admin admin) {
+        IntStream.range(0, GROUPS)
+                .mapToObj(group -> admin.alterConsumerGroupOffsets(
+                                "group-" + group,
+                                Map.of(
+                                        new TopicPartition(LEDGERS.get(group % LEDGERS.size()), 0),
+                                        new OffsetAndMetadata(1 + 2L * (group / LEDGERS.size() % TRANSACTIONS))))
                         .all())
                 .toList()
                 .forEach(Live::get);

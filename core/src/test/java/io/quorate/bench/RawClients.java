@@ -2,6 +2,7 @@
 package io.quorate.bench;
 
 import io.quorate.observe.Live;
+import io.quorate.testkit.cluster.Layout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -77,7 +78,7 @@ final class RawClients {
     }
 
     /** Reads what a backup holds if no group lags, without checking that the listings are complete. */
-    static void backup(Admin admin) {
+    static void backup(Admin admin, Layout layout) {
         var nodes = admin.describeCluster().nodes();
         var names = admin.listTopics().names();
         var listing = admin.listGroups().all();
@@ -86,23 +87,34 @@ final class RawClients {
                 admin.listPartitionReassignments().reassignments(),
                 admin.describeAcls(AclBindingFilter.ANY).values(),
                 admin.describeClientQuotas(ClientQuotaFilter.all()).entities(),
-                admin.describeUserScramCredentials().all(),
-                admin.listConfigResources(
-                                Set.of(ConfigResource.Type.GROUP, ConfigResource.Type.CLIENT_METRICS),
-                                new ListConfigResourcesOptions())
-                        .all()));
+                admin.describeUserScramCredentials().all()));
+        if (layout != Layout.ZOOKEEPER) {
+            asked.add(admin.listConfigResources(
+                            Set.of(ConfigResource.Type.GROUP, ConfigResource.Type.CLIENT_METRICS),
+                            new ListConfigResourcesOptions())
+                    .all());
+        }
         asked.add(admin.describeTopics(Live.get(names)).allTopicNames());
         asked.add(configs(admin, ConfigResource.Type.TOPIC, Live.get(names)));
         asked.add(brokerConfigs(admin, Live.get(nodes)));
         var groups = Live.get(listing).stream()
                 .collect(Collectors.toMap(GroupListing::groupId, any -> new ListConsumerGroupOffsetsSpec()));
-        var commits = admin.listConsumerGroupOffsets(groups).all();
-        asked.add(configs(admin, ConfigResource.Type.GROUP, groups.keySet()));
-        List<TopicPartition> partitions = Live.get(commits).values().stream()
+        // Before Kafka 3.0, a request has one group.
+        var commits = (layout == Layout.ZOOKEEPER
+                        ? groups.keySet().stream().map(admin::listConsumerGroupOffsets)
+                        : Stream.of(admin.listConsumerGroupOffsets(groups)))
+                .toList();
+        List<OffsetSpec> specs = new ArrayList<>(List.of(OffsetSpec.earliest(), OffsetSpec.latest()));
+        if (layout != Layout.ZOOKEEPER) {
+            asked.add(configs(admin, ConfigResource.Type.GROUP, groups.keySet()));
+            specs.add(OffsetSpec.maxTimestamp());
+        }
+        List<TopicPartition> partitions = commits.stream()
+                .flatMap(some -> Live.get(some.all()).values().stream())
                 .flatMap(offsets -> offsets.keySet().stream())
                 .distinct()
                 .toList();
-        for (OffsetSpec spec : List.of(OffsetSpec.earliest(), OffsetSpec.latest(), OffsetSpec.maxTimestamp())) {
+        for (OffsetSpec spec : specs) {
             asked.add(offsets(admin, partitions, spec, IsolationLevel.READ_UNCOMMITTED));
         }
         asked.forEach(Live::get);
@@ -115,13 +127,26 @@ final class RawClients {
         Live.get(configs(admin, ConfigResource.Type.TOPIC, topics));
     }
 
-    static void health(Admin admin) {
+    /** Reads each group's offsets and members before its commit, but no topic or log. */
+    static void reset(Admin admin, List<String> groups) {
+        for (String group : groups) {
+            var offsets = Live.get(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+            if (Live.get(admin.describeConsumerGroups(List.of(group)).all()).values().stream()
+                    .allMatch(one -> one.members().isEmpty())) {
+                Live.get(admin.alterConsumerGroupOffsets(group, offsets).all());
+            }
+        }
+    }
+
+    static void health(Admin admin, Layout layout) {
         var nodes = admin.describeCluster().nodes();
         var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names();
         List<Future<?>> asked = new ArrayList<>(List.of(
                 admin.describeFeatures().featureMetadata(),
-                admin.describeMetadataQuorum().quorumInfo(),
                 admin.listPartitionReassignments().reassignments()));
+        if (layout != Layout.ZOOKEEPER) {
+            asked.add(admin.describeMetadataQuorum().quorumInfo());
+        }
         var topics = admin.describeTopics(Live.get(names)).allTopicNames();
         asked.add(configs(admin, ConfigResource.Type.TOPIC, Live.get(names)));
         asked.add(brokerConfigs(admin, Live.get(nodes)));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.bench;
 
+import io.quorate.fixture.Requests;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.reassignment.Everywhere;
@@ -149,7 +150,7 @@ public final class MoveBenchmark {
                         Time.system().sleep(Duration.ofSeconds(11));
                     }
                     load.mark(way + " " + round);
-                    MoveTable.Run run = measure(time -> {
+                    MoveTable.Run run = measure(admin, time -> {
                         if (way.equals("raw") && throttle.isPresent()) {
                             raw.throttle(home, 4, throttle.get(), AlterConfigOp.OpType.SET);
                             raw.reassign(away);
@@ -165,7 +166,7 @@ public final class MoveBenchmark {
                     });
                     table.add(what.title(), way, run);
                     if (way.equals("raw")) {
-                        table.add(what.title(), "verified", run.plus(measure(time -> raw.awaitReplicas(away))));
+                        table.add(what.title(), "verified", run.plus(measure(admin, time -> raw.awaitReplicas(away))));
                     }
                     // Producers wait for brokers that take note of the end: that belongs to the way, however late it is
                     // seen.
@@ -221,7 +222,7 @@ public final class MoveBenchmark {
                                 DurabilityPolicy.builder().build())
                         .plan(ClusterObserver.using(admin).observe());
                 load.mark(way);
-                table.add(GROWTH, way, measure(time -> {
+                table.add(GROWTH, way, measure(admin, time -> {
                     if (way.equals("raw")) {
                         new RawMoves(admin).carryOut(plan);
                     } else {
@@ -239,12 +240,18 @@ public final class MoveBenchmark {
         }
     }
 
-    private static MoveTable.Run measure(Way way) throws Exception {
+    private static MoveTable.Run measure(Admin admin, Way way) throws Exception {
+        long requests = Requests.sentBy(admin);
         CountedWaits time = new CountedWaits();
         double cpu = brokersCpuSeconds();
         long begin = time.nanos();
         way.carryOut(time);
-        return new MoveTable.Run((time.nanos() - begin) / 1e9, brokersCpuSeconds() - cpu, time.waits(), time.seconds());
+        return new MoveTable.Run(
+                (time.nanos() - begin) / 1e9,
+                brokersCpuSeconds() - cpu,
+                time.waits(),
+                time.seconds(),
+                Requests.sentBy(admin) - requests);
     }
 
     private static double brokersCpuSeconds() {

@@ -22,10 +22,16 @@ final class MoveTable {
      * @param cpu processor seconds of all brokers
      * @param waits how often the run waited
      * @param waited for how many seconds in all
+     * @param requests how many requests the client sent
      */
-    record Run(double seconds, double cpu, int waits, double waited) {
+    record Run(double seconds, double cpu, int waits, double waited, long requests) {
         Run plus(Run more) {
-            return new Run(seconds + more.seconds, cpu + more.cpu, waits + more.waits, waited + more.waited);
+            return new Run(
+                    seconds + more.seconds,
+                    cpu + more.cpu,
+                    waits + more.waits,
+                    waited + more.waited,
+                    requests + more.requests);
         }
     }
 
@@ -57,27 +63,36 @@ final class MoveTable {
 
     void print() {
         System.out.println(
-                "\n| | raw, s | raw and verified, s | ours, s | ours to raw | CPU of the brokers, s | longest time without an acknowledgement, s | waits of ours |");
-        System.out.println("|---|---|---|---|---|---|---|---|");
+                "\n| | raw, s | raw and verified, s | ours, s | ours to raw | CPU of the brokers, s | longest time without an acknowledgement, s | waits of ours | requests |");
+        System.out.println("|---|---|---|---|---|---|---|---|---|");
         runs.forEach((title, ways) -> {
             double raw = median(ways, "raw", Run::seconds);
             double ours = median(ways, "ours", Run::seconds);
             Map<String, List<Double>> without = gaps.getOrDefault(title, Map.of());
             System.out.printf(
                     Locale.ROOT,
-                    "| %s | %.2f | %.2f | %.2f | %.2f | %.1f, %.1f | %s, %s | %.0f, %.1f s |%n",
+                    "| %s | %s | %s | %s | %.1f | %.1f, %.1f | %s, %s | %.0f, %.1f s | %.0f, %.0f |%n",
                     title,
-                    raw,
-                    ways.containsKey("verified") ? median(ways, "verified", Run::seconds) : raw,
-                    ours,
+                    range(ways, "raw"),
+                    range(ways, ways.containsKey("verified") ? "verified" : "raw"),
+                    range(ways, "ours"),
                     ours / raw,
                     median(ways, "raw", Run::cpu),
                     median(ways, "ours", Run::cpu),
                     longest(without, "raw"),
                     longest(without, "ours"),
                     median(ways, "ours", Run::waits),
-                    median(ways, "ours", Run::waited));
+                    median(ways, "ours", Run::waited),
+                    median(ways, "raw", Run::requests),
+                    median(ways, "ours", Run::requests));
         });
+    }
+
+    private static String range(Map<String, List<Run>> ways, String way) {
+        var seconds = ways.getOrDefault(way, List.of()).stream()
+                .mapToDouble(Run::seconds)
+                .summaryStatistics();
+        return String.format(Locale.ROOT, "%.1f to %.1f", seconds.getMin(), seconds.getMax());
     }
 
     /** The median of the turns, and the worst. */
