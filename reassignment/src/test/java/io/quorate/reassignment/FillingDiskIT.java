@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,6 +112,44 @@ class FillingDiskIT {
 
                 assertThat(four).filteredOn(disk -> disk.usage() > 0.4).hasSize(2);
                 assertThat(heard.toString()).doesNotContain(CANCELLED, "could not choose");
+            }
+        }
+    }
+
+    @Test
+    void aCopyWhosePlannedLogDirHasFailedGoesToAnotherWithRoom() throws Exception {
+        try (SmallDisks disks = SmallDisks.create()) {
+            var four =
+                    Stream.of(1, 2, 3, 4).map(dir -> disks.mount(2, dir, 100)).toList();
+            try (TestCluster cluster = builder(KafkaDistribution.CURRENT, 2, disks)
+                    .logDirs(4)
+                    .property("log.flush.offset.checkpoint.interval.ms", "500")
+                    .start()) {
+                KafkaBugsIT.create(cluster, "archive", List.of(1), 40);
+                four.get(0).fillTo(0.8);
+                Reassignments moves = moves(cluster).throttle(FAST);
+                var plan = moves.plan(ReassignmentGoal.moveTopics(Set.of("archive"), 2));
+                String planned = plan.logDirMoves().get(0).logDir();
+                new SmallDisks.Disk(Path.of(planned)).fail();
+                await(() -> cluster
+                        .admin()
+                        .describeLogDirs(List.of(2))
+                        .allDescriptions()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()
+                        .values()
+                        .stream()
+                        .flatMap(dirs -> dirs.values().stream())
+                        .anyMatch(dir -> dir.error() != null));
+
+                try (var run = moves.start(plan)) {
+                    run.await(Duration.ofMinutes(1)).requireSuccess();
+                }
+
+                assertThat(four.subList(1, 4))
+                        .filteredOn(disk -> disk.usage() > 0.3)
+                        .hasSize(1);
             }
         }
     }

@@ -62,6 +62,12 @@ public final class DiskLedger {
         return new DiskLedger(dirs, planned, dir -> DiskSpace.of(dir).betweenLogDirs());
     }
 
+    /** Whether a log dir is known to accept no new replica. */
+    public static boolean isClosed(Map<Integer, List<LogDir>> dirs, int broker, String path) {
+        return dirs.getOrDefault(broker, List.of()).stream()
+                .anyMatch(dir -> dir.path().equals(path) && (dir.problem().isPresent() || dir.cordoned()));
+    }
+
     /** Returns a copy from another broker: in the log dir that has it, or else in the {@code chosen} one if that accepts replicas. */
     Copy copy(TopicPartition name, int broker, Optional<String> chosen, long size) {
         List<LogDir> own = dirs.getOrDefault(broker, List.of());

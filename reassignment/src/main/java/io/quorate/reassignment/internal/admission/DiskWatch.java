@@ -248,9 +248,12 @@ public final class DiskWatch {
         return ledger.copy(name, broker, dir, size(name, leader));
     }
 
+    /** Empty if that log dir has since failed or been cordoned, so that the run may choose another. */
     private Optional<String> plannedDir(TopicPartition name, int broker) {
         int move = table.find(name);
-        return move < 0 ? Optional.empty() : table.logDir(move, broker);
+        return move < 0
+                ? Optional.empty()
+                : table.logDir(move, broker).filter(path -> !DiskLedger.isClosed(dirs, broker, path));
     }
 
     /** Goes by the present size of the leader, so that lowering the retention lets a copy fit. */

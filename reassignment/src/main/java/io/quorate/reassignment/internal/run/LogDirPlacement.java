@@ -8,6 +8,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.admission.DiskLedger;
 import io.quorate.reassignment.internal.moves.LogDirMeter;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.RunControl.Look;
@@ -161,6 +162,9 @@ public final class LogDirPlacement {
             Set<Integer> silent = new HashSet<>(state.onlineBrokers());
             silent.removeAll(state.logDirs().orElse(Map.of()).keySet());
             ask.removeIf(move -> current(state, move).isEmpty() && !silent.contains(move.broker()));
+            // Nor does one that is in another log dir because the planned one has failed or been cordoned.
+            ask.removeIf(move -> DiskLedger.isClosed(state.logDirs().orElse(Map.of()), move.broker(), move.logDir())
+                    && isNewReplica(move));
         } else {
             moves.removeAll(unassigned(ask.stream()
                     .filter(move ->
@@ -236,6 +240,12 @@ public final class LogDirPlacement {
                                 : List.of(missing, stalls.mark()),
                         Optional.empty())
                 .without(ClusterView.unmeasured(inFlight.stream().map(LogDirMove::broker), online, reporting));
+    }
+
+    private boolean isNewReplica(LogDirMove replica) {
+        TopicPartition name = new TopicPartition(replica.topic(), replica.partition());
+        return context.plan().moves().stream()
+                .anyMatch(move -> move.partition().equals(name) && move.adding().contains(replica.broker()));
     }
 
     private void request(List<LogDirMove> ask, Set<LogDirMove> running) {

@@ -173,7 +173,8 @@ public final class ReassignmentRequests {
         List<LogDirMove> chosen = new ArrayList<>();
         for (PartitionMove step : steps) {
             logDirs.getOrDefault(step.partition(), List.of()).stream()
-                    .filter(move -> step.adding().contains(move.broker()))
+                    .filter(move -> step.adding().contains(move.broker())
+                            && !brokers(disks.namedFor(step)).contains(move.broker()))
                     .forEach(chosen::add);
         }
         if (!chosen.isEmpty()) {
