@@ -23,6 +23,7 @@ import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.apply.PartitionCondition;
 import io.quorate.topic.apply.RecordDeletion;
 import io.quorate.topic.apply.RecordDeletionPlan;
+import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicOperationException;
 import io.quorate.topic.apply.TopicOperations;
 import io.quorate.topic.yaml.TopicPolicyFile;
@@ -154,6 +155,25 @@ class KafkaToolsIT {
                 "topics: {late.declared: {partitions: 1, replicationFactor: 1, retention: 2s}}", "topics.yaml");
         assertThat(quorate.topics().apply(declared, Mode.CREATE_MISSING).describe())
                 .contains("another client created a different topic");
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // only this call returns the steps
+    void afterATimeoutAnEarlierTopicIsNotOursEvenIfItMatches(TestCluster cluster) {
+        Quorate colleague = Quorate.using(cluster.admin());
+        TopicPolicies declared =
+                TopicPolicyFile.parse("topics: {earlier: {partitions: 1, replicationFactor: 1}}", "topics.yaml");
+        var plan = colleague.topics().plan(colleague.topics().observe(declared), Mode.CREATE_MISSING);
+        assertThat(colleague.topics().apply(plan))
+                .extracting(StepResult::outcome)
+                .containsExactly(StepResult.Outcome.DONE);
+        Quorate quorate = Quorate.using(replacing(cluster, "createTopics", arguments -> {
+            throw new TimeoutException("no response");
+        }));
+
+        assertThat(quorate.topics().apply(plan))
+                .extracting(StepResult::outcome)
+                .containsExactly(StepResult.Outcome.DONE_BY_ANOTHER);
     }
 
     private static NewTopic retaining(String name, String millis) {

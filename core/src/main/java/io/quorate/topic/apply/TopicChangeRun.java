@@ -29,6 +29,7 @@ import io.quorate.topic.apply.StepResult.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -295,25 +296,37 @@ final class TopicChangeRun {
     private void write(List<TopicStep> steps) {
         AdminCalls calls = reads.calls();
         TopicCreation creation = new TopicCreation(calls, now, WriteMode.APPLY);
+        Set<TopicStep> ofOthers = new HashSet<>();
         Map<TopicStep, KafkaException> failures =
                 AdminCalls.writeAndRecheck(steps, some -> TopicWrites.write(calls, creation, some), unsure -> {
                     ClusterState state = read(unsure);
                     Premises premises = new Premises(state);
+                    unsure.stream().filter(step -> existedBefore(step, state)).forEach(ofOthers::add);
                     return step -> Recheck.of(
-                            isApplied(step, state),
+                            ofOthers.contains(step) || isApplied(step, state),
                             unread(step, state).isEmpty()
                                     && stale(step, state, premises).isEmpty()
                                     && elrObjection(step, state).isEmpty());
                 });
         for (TopicStep step : steps) {
             KafkaException error = failures.get(step);
-            if (error == null) {
+            if (ofOthers.contains(step)) {
+                end(step, Outcome.DONE_BY_ANOTHER, "");
+            } else if (error == null) {
                 LOG.info("Changed a topic: {}", step.describe());
                 end(step, Outcome.DONE, creation.detail(step));
             } else {
                 end(step, outcome(error), AdminErrors.reason(error));
             }
         }
+    }
+
+    /** A topic that was there before the write is not its result, however well it matches. */
+    private boolean existedBefore(TopicStep step, ClusterState state) {
+        Optional<Uuid> before = now.topic(step.topic()).map(Topic::id);
+        return step instanceof TopicStep.Create
+                && before.isPresent()
+                && before.equals(state.topic(step.topic()).map(Topic::id));
     }
 
     private static boolean isApplied(TopicStep step, ClusterState state) {
