@@ -11,6 +11,7 @@ import io.quorate.health.monitor.HealthMonitorBuilder;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.poll.Poller;
 import io.quorate.reassignment.execute.ReassignmentExecution;
@@ -20,6 +21,10 @@ import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.testkit.cluster.Timeouts;
+import io.quorate.testkit.fault.Fault;
+import io.quorate.testkit.fault.Faults;
+import io.quorate.testkit.fault.Peers;
+import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.link.Link;
 import io.quorate.time.Time;
 import java.nio.file.Path;
@@ -41,6 +46,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -65,14 +71,90 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Kafka rides out an outage of ZooKeeper, unless requests hold all its handlers. The brokers' thread dumps count those. Of a broker's eight
  * handlers, at most two may wait: on 2.8.2 under monitors with the starter's defaults, and on 3.9.2 for each kind of request and for
- * concurrent callers.
+ * concurrent callers. Only a probe that is lost and repeated adds another.
  */
-@Tag("full")
 class ZooKeeperOutageIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration CALL = Duration.ofSeconds(6);
 
     @Test
+    void aShortOutageEndsWithLateWritesConfirmedAndNoClientLockedOut() throws Exception {
+        try (TestCluster cluster =
+                brokers("3.9.2", 1).links().property("num.io.threads", "16").start()) {
+            var producer = producer(cluster, Map.of(0, List.of(1)));
+            writeDuringAPause(cluster);
+
+            // No topic changes from here on, because that would also tell the client that ZooKeeper is back.
+            AdminCalls reader = new AdminCalls(patient(cluster).admin(), Duration.ofSeconds(2));
+            Fault outage = cutOffZooKeeper(cluster);
+            awaitError(reader, "ZooKeeper is probably down");
+            // The probe counts as held once it has waited for a second.
+            assertThat(catchThrowable(() -> read(reader))).hasMessageContaining("ZooKeeper is probably down");
+            Faults.on(cluster).links(Target.node(1)).with(Peers.CLIENTS).reset();
+            awaitError(reader, "a later probe");
+            assertThat(held(cluster, 1)).isEqualTo(2);
+            write(producer, Duration.ZERO);
+            outage.undo();
+            await(() -> catchThrowable(() -> read(reader)) == null);
+            cluster.kill(1);
+        }
+    }
+
+    private static void writeDuringAPause(TestCluster cluster) throws Exception {
+        create(cluster, new NewTopic("old", 1, (short) 1));
+        Uuid old = describe(cluster, "old").topicId();
+        Quorate creator = patient(cluster);
+        // The public calls would wait in their read of the topic's configs, before they write.
+        var grower = new AdminCalls(patient(cluster).admin(), PATIENCE).topics();
+        var deleter = new AdminCalls(patient(cluster).admin(), PATIENCE).topics();
+        Fault pause = cutOffZooKeeper(cluster);
+        assertThat(failures(List.of(
+                        () -> creator.topicOperations().create(new NewTopic("new", 1, (short) 1)),
+                        () -> AdminCalls.writeAndRecheck(
+                                () -> AdminErrors.throwFirst(grower.addPartitions(
+                                        Map.of("orders", NewPartitions.increaseTo(2)), WriteMode.APPLY)),
+                                () -> Recheck.appliedIf(grower.describe(
+                                                List.of("orders"),
+                                                topic -> topic.partitions().size() == 2)
+                                        .only()
+                                        .get())),
+                        () -> AdminCalls.writeAndRecheck(
+                                () -> deleter.delete("old", old),
+                                () -> Recheck.appliedIf(!deleter.names().get().contains("old"))),
+                        () -> {
+                            await(() -> held(cluster, 1) >= 6); // each write has timed out, and has a probe
+                            pause.undo();
+                        })))
+                .containsOnlyNulls();
+        await(() -> cluster.admin().listTopics().names().get().equals(Set.of("orders", "new")));
+        assertThat(describe(cluster, "orders").partitions()).hasSize(2);
+        assertThat(creator.topicOperations().createIfMissing(new NewTopic("new", 1, (short) 1)))
+                .isFalse();
+    }
+
+    @Test
+    @Tag("full")
+    void aRestartedBrokerIsProbedLongBeforeTheIntervalEnds() throws Exception {
+        try (TestCluster cluster =
+                brokers("3.9.2", 1).property("connections.max.idle.ms", "5000").start()) {
+            create(cluster, new NewTopic("orders", 1, (short) 1));
+            AdminCalls reader = connect(cluster);
+            read(reader);
+            cluster.kill(Link.ZOOKEEPER);
+            await(() -> catchThrowable(() -> read(reader)) != null && held(cluster, 1) == 3);
+            // The second probe is lost too, so the third is due in five minutes.
+            awaitError(reader, "a later probe");
+
+            cluster.start(Link.ZOOKEEPER);
+            await(() -> held(cluster, 1) == 0);
+            cluster.stop(1);
+            cluster.start(1);
+            await(() -> catchThrowable(() -> read(reader)) == null);
+        }
+    }
+
+    @Test
+    @Tag("full")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void thirtyMonitorsAMoveAndAProducerOutlastFiveMinutes() throws Exception {
         try (TestCluster cluster = brokers("2.8.2", 2).start();
@@ -113,6 +195,7 @@ class ZooKeeperOutageIT {
     }
 
     @Test
+    @Tag("full")
     void monitorsThatStartInTheOutageHoldNoMoreWhenTheBrokerClosesIdleConnections() throws Exception {
         try (TestCluster cluster =
                 brokers("3.9.2", 1).property("connections.max.idle.ms", "12000").start()) {
@@ -133,6 +216,7 @@ class ZooKeeperOutageIT {
     }
 
     @Test
+    @Tag("full")
     void everyKindOfRequestHoldsAtMostTwoHandlersAndNamesZooKeeper() throws Exception {
         try (TestCluster cluster = brokers("3.9.2", 1)
                 .property("num.io.threads", "48")
@@ -167,6 +251,7 @@ class ZooKeeperOutageIT {
     }
 
     @Test
+    @Tag("full")
     void readsGetPastABrokerThatHasJustFrozen() throws Exception {
         try (TestCluster cluster = brokers("2.8.2", 2).start()) {
             write(producer(cluster, Map.of(0, List.of(1, 2), 1, List.of(2, 1))), Duration.ofSeconds(1));
@@ -243,6 +328,31 @@ class ZooKeeperOutageIT {
                 .startTimeout(Duration.ofMinutes(4));
     }
 
+    private static Fault cutOffZooKeeper(TestCluster cluster) {
+        return Faults.on(cluster).links(Target.node(1)).with(Peers.CONTROLLERS).cut();
+    }
+
+    private static TopicDescription describe(TestCluster cluster, String topic) throws Exception {
+        return cluster.admin()
+                .describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .values()
+                .iterator()
+                .next();
+    }
+
+    /** Its calls outlast many of their requests. */
+    private static Quorate patient(TestCluster cluster) {
+        Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
+        settings.put("request.timeout.ms", 1500);
+        settings.put("default.api.timeout.ms", (int) PATIENCE.toMillis());
+        Quorate quorate = Quorate.connect(settings);
+        cluster.closeFirst(quorate);
+        read(new AdminCalls(quorate.admin(), PATIENCE));
+        return quorate;
+    }
+
     private static AdminCalls connect(TestCluster cluster) {
         Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
         settings.put("default.api.timeout.ms", (int) CALL.toMillis());
@@ -308,6 +418,10 @@ class ZooKeeperOutageIT {
             }
             return false;
         });
+    }
+
+    private static void awaitError(AdminCalls reader, String text) {
+        await(() -> String.valueOf(catchThrowable(() -> read(reader))).contains(text));
     }
 
     private static void await(Callable<Boolean> condition) {

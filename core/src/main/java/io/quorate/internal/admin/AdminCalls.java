@@ -36,6 +36,8 @@ import org.apache.kafka.common.KafkaException;
 public final class AdminCalls {
     private static final Duration QUOTA_WAIT = Duration.ofMinutes(5);
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+    /** How long brokers get to show a change that the controller is known to have. */
+    private static final Duration PROPAGATION = Duration.ofSeconds(5);
 
     private final Admin admin;
     private final Duration callTimeout;
@@ -137,12 +139,16 @@ public final class AdminCalls {
         return new LeaderCalls(this, observed);
     }
 
-    /** Writes. If keys fail with a transient error, reads their state, and writes once more those that were not applied. */
+    /**
+     * Writes. If keys fail with a transient error, reads their state, and writes once more those that were not applied. It also reads
+     * if a repeated write {@linkplain LateWrites conflicts} with what may be its own first request.
+     */
     public static <K> Map<K, KafkaException> writeAndRecheck(
             Collection<K> keys,
             Function<List<K>, Map<K, KafkaException>> write,
             Function<List<K>, Function<K, Recheck>> read) {
         Map<K, KafkaException> failures = new LinkedHashMap<>(write.apply(List.copyOf(keys)));
+        confirm(keysOf(failures, LateWrites::isMarked), read, failures);
         List<K> unsure = keysOf(failures, error -> AdminErrors.isWorthRewriting(error) && !Deadline.caused(error));
         List<K> again = recheck(unsure, read, failures);
         if (!again.isEmpty()) {
@@ -150,7 +156,8 @@ public final class AdminCalls {
             Map<K, KafkaException> second = write.apply(again);
             failures.putAll(second);
             // The first write may have arrived late, and made the second one fail.
-            recheck(keysOf(second, error -> !Deadline.caused(error)), read, failures);
+            List<K> unseen = recheck(keysOf(second, error -> !Deadline.caused(error)), read, failures);
+            confirm(keysOf(subset(second, unseen), LateWrites::isConflict), read, failures);
         }
         return failures;
     }
@@ -177,6 +184,16 @@ public final class AdminCalls {
         steps.forEach(
                 step -> Optional.ofNullable(failures.get(key.apply(step))).ifPresent(error -> failed.put(step, error)));
         return failed;
+    }
+
+    /** Reads until the brokers show the change that a conflict has revealed. It does not write, which would only conflict again. */
+    private static <K> void confirm(
+            List<K> keys, Function<List<K>, Function<K, Recheck>> read, Map<K, KafkaException> failures) {
+        Deadline shown = Deadline.after(PROPAGATION);
+        List<K> unseen = keys;
+        while (!unseen.isEmpty() && !shown.hasPassed()) {
+            unseen = recheck(unseen, read, failures);
+        }
     }
 
     /** Removes the applied keys from the failures, and returns those that were not applied. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * nothing, and can exhaust the heap at a port with another protocol. So calls wait here until a {@link BootstrapCheck} passes, and the
  * client is replaced after an outage of the whole cluster. Thread-safe.
  */
-final class AdminConnection implements InvocationHandler {
+final class AdminConnection implements InvocationHandler, ZooKeeperGuard.Connection {
     /** How long calls wait for a client without connections, which then has either connected or is down. */
     private static final Duration UNDECIDED = Duration.ofSeconds(2);
     /** The age up to which a diagnosis may end a call. */
@@ -63,8 +63,9 @@ final class AdminConnection implements InvocationHandler {
         this.context = context;
         this.resolved = resolved;
         this.factory = factory;
-        this.probe = new ZooKeeperProbe(this, factory);
-        this.guard = new ZooKeeperGuard(this, probe);
+        this.probe = new ZooKeeperProbe(new ProbeClient(this, factory), Time.system(), round -> SharedWork.thread(round)
+                .start());
+        this.guard = new ZooKeeperGuard(this, probe, Time.system());
         boolean usable =
                 BootstrapCheck.usesTls(resolved) || check(BootstrapCheck.BRIEF).isUsable();
         // A client whose metadata never expires connects only for a call. It still refuses invalid settings now.
@@ -89,7 +90,8 @@ final class AdminConnection implements InvocationHandler {
     }
 
     /** How long Kafka's client waits for a response before it sends the request again. */
-    Duration requestTimeout() {
+    @Override
+    public Duration requestTimeout() {
         Object millis = resolved.getOrDefault("request.timeout.ms", 30_000);
         return Duration.ofMillis(Long.parseLong(millis.toString().strip()));
     }
@@ -99,7 +101,8 @@ final class AdminConnection implements InvocationHandler {
         return new AdminCalls(asAdmin(), requestTimeout().multipliedBy(2)).withoutRetries();
     }
 
-    boolean mayUseZooKeeper(Duration limit) {
+    @Override
+    public boolean mayUseZooKeeper(Duration limit) {
         return store.mayBeZooKeeper(calls(), limit);
     }
 
@@ -149,7 +152,8 @@ final class AdminConnection implements InvocationHandler {
     }
 
     /** Sends the requests of the library, whose futures tell when they have ended. */
-    <K, V> List<KafkaFuture<V>> send(Call<K, V> call, List<K> keys, Duration timeout) {
+    @Override
+    public <K, V> List<KafkaFuture<V>> send(Call<K, V> call, List<K> keys, Duration timeout) {
         WatchedAdmin client = current;
         client.keepFor(BootstrapCheck.BRIEF);
         sending.set(client);

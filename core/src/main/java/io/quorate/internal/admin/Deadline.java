@@ -6,17 +6,21 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** The limit of several calls together. It runs on the system clock, as the client's timeouts do. */
-record Deadline(long start, Duration limit) {
+/** The limit of several calls together. Except in tests, it runs on the system clock, as the client's timeouts do. */
+record Deadline(Time time, long start, Duration limit) {
     static final Deadline NONE = after(ChronoUnit.FOREVER.getDuration());
 
     static Deadline after(Duration limit) {
-        return new Deadline(Time.system().nanos(), limit);
+        return after(limit, Time.system());
+    }
+
+    static Deadline after(Duration limit, Time time) {
+        return new Deadline(time, time.nanos(), limit);
     }
 
     /** Whole milliseconds, which is what the client takes; never negative. */
     Duration left() {
-        Duration left = limit.minusNanos(Time.system().nanos() - start);
+        Duration left = limit.minusNanos(time.nanos() - start);
         return left.isNegative() ? Duration.ZERO : left.truncatedTo(ChronoUnit.MILLIS);
     }
 

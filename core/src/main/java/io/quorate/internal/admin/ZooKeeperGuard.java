@@ -23,25 +23,36 @@ import org.apache.kafka.common.errors.TimeoutException;
 /**
  * While ZooKeeper is down, each request that needs it holds one of a broker's few handlers, even after its client has disconnected. So
  * such requests go one at a time, and end before Kafka's client would resend them. After one without a response, the next waits for the
- * {@link ZooKeeperProbe}. That request and the probe's are all that a connection holds. Thread-safe.
+ * {@link ZooKeeperProbe}. That request and the probes are all that a connection holds. Thread-safe.
  */
 final class ZooKeeperGuard {
     private static final Duration TICK = Duration.ofMillis(20);
 
-    private final AdminConnection connection;
+    /** What the guard needs of an {@link AdminConnection}. */
+    interface Connection {
+        Duration requestTimeout();
+
+        boolean mayUseZooKeeper(Duration limit);
+
+        <K, V> List<KafkaFuture<V>> send(Call<K, V> call, List<K> keys, Duration timeout);
+    }
+
+    private final Connection connection;
+    private final Time time;
     private final ZooKeeperProbe probe;
     private final Executor inTurn = new ThreadPoolExecutor(
             0, 1, TICK.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), SharedWork::thread);
 
-    ZooKeeperGuard(AdminConnection connection, ZooKeeperProbe probe) {
+    ZooKeeperGuard(Connection connection, ZooKeeperProbe probe, Time time) {
+        this.time = time;
         this.connection = connection;
         this.probe = probe;
     }
 
     /** Returns the futures in the order of the keys. Nothing is sent after the timeout. */
     <K, V> List<? extends Future<V>> send(Call<K, V> call, List<K> keys, Duration timeout) {
-        Deadline due = Deadline.after(timeout);
-        if (keys.stream().noneMatch(call::needsZooKeeper) || !connection.mayUseZooKeeper(timeout.dividedBy(10))) {
+        Deadline due = Deadline.after(timeout, time);
+        if (keys.stream().noneMatch(call::needsZooKeeper) || !isNeeded(timeout.dividedBy(10))) {
             return connection.send(call, keys, timeout);
         }
         Batch<K, V> batch = new Batch<>(call, keys, due);
@@ -51,6 +62,14 @@ final class ZooKeeperGuard {
                 .execute(batch::expire);
         inTurn.execute(batch);
         return keys.stream().map(batch::result).toList();
+    }
+
+    private boolean isNeeded(Duration limit) {
+        boolean needed = connection.mayUseZooKeeper(limit);
+        if (!needed) {
+            probe.release();
+        }
+        return needed;
     }
 
     private final class Batch<K, V> implements Runnable {
@@ -72,7 +91,7 @@ final class ZooKeeperGuard {
         @Override
         public void run() {
             try {
-                Poller.every(TICK, Time.system()).until("ZooKeeper", this::attempt, ended -> ended);
+                Poller.every(TICK, time).until("ZooKeeper", this::attempt, ended -> ended);
             } catch (RuntimeException e) {
                 open().forEach(key -> result(key).completeExceptionally(e));
             }
@@ -82,9 +101,10 @@ final class ZooKeeperGuard {
         private boolean attempt() {
             List<K> keys = open();
             if (keys.isEmpty() || due.hasPassed()) {
+                keys.forEach(this::expire);
                 return true;
             }
-            if (probe.isClosed() || !connection.mayUseZooKeeper(Duration.ZERO)) {
+            if (probe.isClosed() || !isNeeded(Duration.ZERO)) {
                 var unused = send(keys, due.left());
                 return true;
             }
@@ -100,7 +120,7 @@ final class ZooKeeperGuard {
                         .findFirst()
                         .ifPresent(key -> probe.prefer(call.probe(List.of(key))));
             } else {
-                probe.suspect(call.probe(lost));
+                probe.suspect(call.name(), call.probe(lost));
             }
             return lost.isEmpty();
         }
@@ -117,14 +137,14 @@ final class ZooKeeperGuard {
             KafkaFuture<?>[] noted = new KafkaFuture<?>[keys.size()];
             for (int i = 0; i < noted.length; i++) {
                 K key = keys.get(i);
-                unanswered.remove(key);
+                boolean rewritten = unanswered.remove(key) != null && !call.isItsOwnProbe();
                 noted[i] = sent.get(i).whenComplete((value, error) -> {
                     if (error == null) {
                         result(key).complete(value);
                     } else if (ZooKeeperProbe.isUnanswered(error) && !probe.isClosed()) {
                         unanswered.put(key, error);
                     } else {
-                        result(key).completeExceptionally(error);
+                        result(key).completeExceptionally(rewritten ? LateWrites.mark(error) : error);
                     }
                 });
             }

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import io.quorate.internal.admin.BootstrapCheck.Answer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of {@link ZooKeeperProbe}. Kafka has one request timeout for a whole client, so the request that must not time out has
+ * a temporary client of its own. Any thread may close it.
+ */
+final class ProbeClient implements ZooKeeperProbe.Cluster {
+    private static final int FOREVER = Integer.MAX_VALUE;
+
+    private final AdminConnection connection;
+    private final Function<Map<String, Object>, Admin> factory;
+    private @Nullable Admin client;
+
+    ProbeClient(AdminConnection connection, Function<Map<String, Object>, Admin> factory) {
+        this.connection = connection;
+        this.factory = factory;
+    }
+
+    @Override
+    public Set<Node> brokers() {
+        return Set.copyOf(connection.calls().cluster().describe().get().nodes());
+    }
+
+    @Override
+    public Set<String> topics() {
+        return connection.calls().topics().names().get();
+    }
+
+    @Override
+    public Optional<Node> firstWithZooKeeper(Collection<Node> candidates) {
+        AdminCalls brief = new AdminCalls(connection.asAdmin(), connection.requestTimeout()).withoutRetries();
+        CompletableFuture<Optional<Node>> first = new CompletableFuture<>();
+        CompletableFuture<?> all = CompletableFuture.allOf(candidates.stream()
+                .map(node -> SharedWork.start(
+                        () -> !MetadataStore.isKRaft(brief, node.id()) && first.complete(Optional.of(node))))
+                .toArray(CompletableFuture<?>[]::new));
+        try {
+            CompletableFuture.anyOf(first, all).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof KafkaException cause ? cause : e;
+        }
+        return first.getNow(Optional.empty());
+    }
+
+    @Override
+    public boolean isUp(Node broker) {
+        AdminCalls calls = new AdminCalls(client(broker), connection.calls().callTimeout()).withoutRetries();
+        Optional<KafkaException> error = calls.cluster().ping(broker.id()).error();
+        if (error.filter(AdminErrors::isFailedLogin).isPresent()) {
+            throw error.get();
+        }
+        return error.filter(AdminErrors::isTransient).isEmpty();
+    }
+
+    @Override
+    public boolean isStopped(Node broker) {
+        Map<String, Object> settings = new HashMap<>(connection.resolved);
+        settings.put("bootstrap.servers", address(broker));
+        // Silence proves nothing: a broker whose handlers are all held is silent too.
+        return BootstrapCheck.of(settings, BootstrapCheck.BRIEF)
+                .isOnly(Answer.REFUSED, Answer.DISCONNECTED, Answer.UNKNOWN_HOST);
+    }
+
+    @Override
+    public CompletableFuture<?> send(Node broker, ZooKeeperProbe.Request request) {
+        return request.apply(client(broker)).toCompletionStage().toCompletableFuture();
+    }
+
+    private static List<String> address(Node broker) {
+        return List.of((broker.host().contains(":") ? "[" + broker.host() + "]" : broker.host()) + ":" + broker.port());
+    }
+
+    private synchronized Admin client(Node broker) {
+        if (connection.probe.isClosed()) {
+            throw new TimeoutException("The AdminClient is closing.");
+        }
+        if (client != null) {
+            return client;
+        }
+        client = factory.apply(Map.of(
+                "bootstrap.servers",
+                address(broker),
+                "retries",
+                0,
+                "request.timeout.ms",
+                FOREVER,
+                "default.api.timeout.ms",
+                FOREVER,
+                "connections.max.idle.ms",
+                FOREVER,
+                "metadata.max.age.ms",
+                FOREVER,
+                "metadata.recovery.strategy",
+                "none",
+                "enable.metrics.push",
+                false));
+        return client;
+    }
+
+    @Override
+    public synchronized void disconnect() {
+        if (client != null) {
+            client.close(Duration.ZERO);
+            client = null;
+        }
+    }
+}
