@@ -102,8 +102,7 @@ class ConsumerGroupsIT {
         try (var monitor = HealthMonitor.builder(cluster.clientConfig())
                 .pollInterval(Duration.ofMillis(100))
                 .start()) {
-            Live.until(monitor::latest, latest -> latest.filter(one -> one.number() > 5)
-                    .isPresent());
+            Live.awaitGroupReads(monitor, 6);
             assertThat(monitor.latest().orElseThrow().groups().orElse(Map.of()))
                     .extractingByKeys("job-idle", "job-dead", "job-plain")
                     .extracting(group -> group.status())

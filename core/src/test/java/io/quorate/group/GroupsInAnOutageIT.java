@@ -16,6 +16,7 @@ import io.quorate.health.group.GroupStatus;
 import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.internal.poll.Poller;
+import io.quorate.observe.Live;
 import io.quorate.records.RecordQuery;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -266,7 +267,7 @@ class GroupsInAnOutageIT {
             await(() -> monitor.latest().isPresent());
             assertThat(monitor.latest().orElseThrow().groups().orElse(Map.of())).containsKey("retired");
             cluster.admin().deleteConsumerGroups(List.of("retired")).all().get();
-            await(() -> monitor.latest().orElseThrow().number() >= 4);
+            Live.awaitGroupReads(monitor, 4);
             var groups = monitor.latest().orElseThrow().groups().orElse(Map.of());
 
             assertThat(groups).doesNotContainKey("retired");

@@ -9,6 +9,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.health.monitor.HealthMonitor;
+import io.quorate.health.monitor.HealthSnapshot;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.time.Time;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -194,6 +196,17 @@ public final class Live implements AutoCloseable {
             seen = read.get();
         }
         return seen;
+    }
+
+    /** Waits until that many different reads of groups have appeared in snapshots. One read may span several polls. */
+    public static void awaitGroupReads(HealthMonitor monitor, int count) {
+        Set<Instant> reads = new HashSet<>();
+        until(
+                () -> {
+                    monitor.latest().flatMap(HealthSnapshot::groupsReadAt).ifPresent(reads::add);
+                    return reads.size();
+                },
+                seen -> seen >= count);
     }
 
     /** The first scrape of a new monitor. */

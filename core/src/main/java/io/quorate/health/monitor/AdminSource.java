@@ -12,14 +12,11 @@ import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.OpenTransactions;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.health.probe.ProbeReport;
-import io.quorate.internal.ClientFeature;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.BrokerCertificates;
 import io.quorate.internal.admin.ClientContext;
-import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.PollingAdmin;
-import io.quorate.internal.admin.Reply;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
@@ -27,7 +24,6 @@ import io.quorate.observe.Section;
 import io.quorate.observe.TieredStorage;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +35,15 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
-/** Looks with a client of its own, which is made when it is needed. Used by one thread. */
+/** Reads with clients of its own, which are created when they are needed. Used by one thread. */
 final class AdminSource implements ClusterSource {
     private static final Duration CLOSE = Duration.ofSeconds(2);
 
     private final PollingAdmin admin;
+    /** A client has one request in flight to each broker, so on a shared one, polls would queue behind the requests for groups. */
+    private final PollingAdmin groupAdmin;
+
+    private final DeniedConfigs deniedConfigs = new DeniedConfigs();
     private final Duration callTimeout;
     private final Function<Admin, ConsumerGroups.Builder> groups;
     private final MonitorScope scope;
@@ -53,6 +53,7 @@ final class AdminSource implements ClusterSource {
     private final Supplier<Map<String, Object>> settings;
 
     private @Nullable Claims claims;
+    private @Nullable ClusterObservationException lastFailure;
     private Map<String, Object> given = Map.of();
     private Map<String, Object> diagnosed = Map.of();
 
@@ -63,6 +64,7 @@ final class AdminSource implements ClusterSource {
             MonitorScope scope,
             @Nullable BrokerProbe probe) {
         this.admin = new PollingAdmin("health", this::settings, callTimeout);
+        this.groupAdmin = new PollingAdmin("health-groups", this::settings, callTimeout);
         this.callTimeout = callTimeout;
         this.groups = groups;
         this.scope = scope;
@@ -76,6 +78,10 @@ final class AdminSource implements ClusterSource {
                     observer.apply(client).callTimeout(callTimeout).build().observe());
         } catch (ClusterObservationException e) {
             closeClaims(); // the outage may replace its Admin
+            if (e.equals(lastFailure)) { // PollingAdmin repeats a failure while it keeps its own client closed
+                groupAdmin.close(Duration.ZERO);
+            }
+            lastFailure = e;
             if (probe != null) {
                 // It is not run in an outage, and its clients would go on logging. The next run creates new ones.
                 probe.close();
@@ -96,7 +102,10 @@ final class AdminSource implements ClusterSource {
 
     @Override
     public ClusterState observe(Set<Section> sections, Predicate<String> topics) {
-        ClusterState state = poll(client -> scope.narrow(ClusterObserver.builder(client), sections, topics));
+        ClusterState state = poll(client ->
+                scope.narrow(ClusterObserver.builder(client), sections, topics).topicConfigs(deniedConfigs::mayAsk));
+        state = deniedConfigs.complete(
+                state, ownTopics().orElse(Set.of()).stream().filter(topics).toList());
         if (sections.contains(Section.TOPICS)) {
             withTopics = state;
         }
@@ -127,43 +136,35 @@ final class AdminSource implements ClusterSource {
     }
 
     @Override
-    public Set<Integer> unresponsive(Set<Integer> brokers, Duration limit) {
+    public Set<Integer> unresponsive(ClusterState state, Set<Integer> brokers, Duration limit) {
         AdminCalls calls =
                 new AdminCalls(admin.get(), callTimeout).within(limit).briefly();
         if (brokers.isEmpty() || !calls.configs().mayBeInZooKeeper()) {
             return Set.of();
         }
-        // A broker answers either request without ZooKeeper, and a denial is a response too.
-        Map<Integer, Reply<?>> replies = new HashMap<>();
-        for (int broker : brokers) {
-            replies.put(
-                    broker,
-                    ClientFeature.NODE_FEATURES.isAvailable()
-                            ? calls.cluster().features(broker)
-                            : calls.configs().describe(ConfigCalls.broker(broker)));
-        }
-        replies.values()
-                .removeIf(
-                        reply -> reply.error().filter(AdminErrors::isTransient).isEmpty());
-        return replies.keySet();
+        return BrokerPings.unresponsive(calls, settings(), state, brokers);
     }
 
     @Override
     public Map<String, Set<AclOperation>> authorizedOperations(Set<String> topics, Duration limit) {
-        return new AdminCalls(admin.get(), callTimeout)
+        Map<String, Set<AclOperation>> authorized = new AdminCalls(admin.get(), callTimeout)
                 .within(limit)
                 .topics()
                 .authorizedOperations(topics)
                 .observed(Gap::topicSubject)
                 .orElse(Map.of());
+        deniedConfigs.update(authorized);
+        return authorized;
     }
 
     @Override
-    public Observed<Map<String, ConsumerGroup>> groups() {
+    public Supplier<Observed<Map<String, ConsumerGroup>>> groups() {
+        Admin client = groupAdmin.get();
+        ConsumerGroups reader = groups.apply(client).build();
         // What was just seen of topics need not be asked again for the groups.
-        ConsumerGroups reader = groups.apply(admin.get()).build();
-        return (withTopics == null ? reader.observe() : reader.observe(withTopics))
-                .map(seen -> markers.discount(seen, new AdminCalls(admin.get(), callTimeout).leaders(List.of())));
+        ClusterState known = withTopics;
+        return () -> (known == null ? reader.observe() : reader.observe(known))
+                .map(seen -> markers.discount(seen, new AdminCalls(client, callTimeout).leaders(List.of())));
     }
 
     @Override
@@ -236,6 +237,7 @@ final class AdminSource implements ClusterSource {
     @Override
     public void close() {
         closeClaims();
+        groupAdmin.close(Duration.ZERO);
         admin.close(CLOSE);
     }
 }

@@ -36,12 +36,13 @@ interface ClusterSource extends AutoCloseable {
     boolean sparesZooKeeper();
 
     /** Those of the brokers that do not respond promptly. With KRaft, none is asked. */
-    Set<Integer> unresponsive(Set<Integer> brokers, Duration limit);
+    Set<Integer> unresponsive(ClusterState state, Set<Integer> brokers, Duration limit);
 
     /** What the principal may do on topics. Never throws a Kafka error: a topic for which nothing is reported in time is left out. */
     Map<String, Set<AclOperation>> authorizedOperations(Set<String> topics, Duration limit);
 
-    Observed<Map<String, ConsumerGroup>> groups();
+    /** A read of the groups that another thread may run. */
+    Supplier<Observed<Map<String, ConsumerGroup>>> groups();
 
     /** The transactions that have been open for long. */
     Observed<List<OpenTransaction>> transactions(ClusterState state);

@@ -3,7 +3,7 @@ package io.quorate.health.monitor;
 
 /**
  * Receives the events (detected changes) and snapshots (poll results) of a {@link HealthMonitor}. They are delivered in order on the
- * monitor's only thread, so a slow listener delays the next poll. An exception from a listener is logged once and otherwise ignored.
+ * monitor's polling thread, so a slow listener delays the next poll. An exception from a listener is logged once and otherwise ignored.
  */
 @FunctionalInterface
 public interface HealthListener {

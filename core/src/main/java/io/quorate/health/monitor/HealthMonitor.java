@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the health of a cluster continuously, with its own client and short timeouts, on one daemon thread. It changes nothing in the
+ * Watches the health of a cluster continuously, with its own clients and short timeouts, on daemon threads. It changes nothing in the
  * cluster. The result of each poll is called a <i>snapshot</i>.
  *
  * <pre>{@code
@@ -45,7 +45,9 @@ import org.slf4j.LoggerFactory;
  *       of its data is.
  * </ol>
  *
- * <p>Brokers, the quorum, topics, reassignments and groups are read at every poll. Once per
+ * <p>Brokers, the quorum, topics and reassignments are read at every poll. So are groups, with a second client, unless their last read
+ * is still running; see {@link HealthSnapshot#groupsReadAt()}. While ACLs hide all groups, the pause between their reads increases to
+ * {@code configInterval}. Once per
  * {@link HealthMonitorBuilder#logDirInterval logDirInterval}, the monitor reads the log dirs and checks whether ACLs hide any topics. Once
  * per {@link HealthMonitorBuilder#configInterval configInterval}, it reads configs, features, open transactions and the upload progress of
  * tiered storage. If the read of transactions or of tiered storage fails or finds a problem, the monitor repeats that read at the next
@@ -310,9 +312,9 @@ public final class HealthMonitor implements AutoCloseable {
 
     /** Polls once and notifies the listeners. */
     void look() {
-        long begun = time.nanos();
-        lastSign = begun;
+        lastSign = time.nanos();
         MonitorCycle.Look look = cycle.look();
+        long begun = time.nanos() - look.snapshot().collectedIn().toNanos();
         latest = new Latest(look.snapshot(), ownTopics.map(own -> own.check(look.snapshot())), begun);
         lastSign = time.nanos();
         if (!closed) {

@@ -159,7 +159,7 @@ public final class HealthMonitorBuilder {
      * and these topics. A custom {@link #policy} must exclude the other parts of the cluster state with
      * {@link HealthPolicy.Builder#ignoring}. By default, the whole cluster is monitored.
      *
-     * <p>This setting does not limit the consumer groups: each poll still reads every group, and the end offsets of its topics. On a shared
+     * <p>This setting does not limit the consumer groups: the monitor still reads every group, and the end offsets of its topics. On a shared
      * cluster, add {@link #withoutGroups()} or {@link #groups}.
      *
      * <p>{@link HealthMonitor#topicReadiness()} reports on these topics. An application may create them just after the monitor starts. To

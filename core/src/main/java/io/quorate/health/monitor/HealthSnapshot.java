@@ -34,6 +34,7 @@ public final class HealthSnapshot {
     private final Optional<ClusterState> state;
     private final Map<Section, Instant> readAt;
     private final Observed<Map<String, GroupHealth>> groups;
+    private final Instant groupsAt;
     private final Observed<List<OpenTransaction>> transactions;
     private final Instant transactionsAt;
     private final Observed<List<TieredPartition>> tiered;
@@ -48,6 +49,7 @@ public final class HealthSnapshot {
         this.state = Optional.ofNullable(builder.state);
         this.readAt = builder.readAt;
         this.groups = builder.groups.map(byId -> Collections.unmodifiableMap(new LinkedHashMap<>(byId)));
+        this.groupsAt = builder.groupsAt;
         this.transactions = builder.transactions.map(List::copyOf);
         this.transactionsAt = builder.transactionsAt;
         this.tiered = builder.tiered.map(List::copyOf);
@@ -100,9 +102,21 @@ public final class HealthSnapshot {
         return readAt;
     }
 
-    /** {@return the health of each consumer group, sorted by group id; unavailable if groups are not monitored or no broker responded} */
+    /**
+     * {@return the health of each consumer group, sorted by group id} It is unavailable if groups are not monitored, no broker responded,
+     * or a slow read has no recent predecessor.
+     */
     public Observed<Map<String, GroupHealth>> groups() {
         return groups;
+    }
+
+    /**
+     * {@return when the read of {@link #groups()} started; empty if they are unavailable} A poll waits for groups for up to half of the
+     * poll interval, and the first one for at least one call timeout. A slower read continues in the background. Snapshots then have the
+     * previous result, until that read has run for three poll intervals plus twelve call timeouts.
+     */
+    public Optional<Instant> groupsReadAt() {
+        return groups.value().map(any -> groupsAt);
     }
 
     /**
@@ -121,7 +135,7 @@ public final class HealthSnapshot {
     }
 
     /**
-     * Returns the age of a section when this snapshot was taken. There is no section for groups, because they are read in every poll.
+     * Returns the age of a section when this snapshot was taken. For groups, see {@link #groupsReadAt()}.
      *
      * @param section the section
      * @return the age, which is zero if the section was read for this snapshot; empty if the snapshot does not contain the section
@@ -169,6 +183,7 @@ public final class HealthSnapshot {
                 Observed.unavailable(new Gap("transactions", Gap.Kind.NOT_ASKED, "they were not requested"));
         private Observed<List<TieredPartition>> tiered =
                 Observed.unavailable(new Gap("uploads", Gap.Kind.NOT_ASKED, "they were not requested"));
+        private Instant groupsAt;
         private Instant transactionsAt;
         private Instant tieredAt;
         private @Nullable ProbeReport probe;
@@ -176,6 +191,7 @@ public final class HealthSnapshot {
         private Builder(ClusterHealth health, Instant takenAt) {
             this.health = Objects.requireNonNull(health, "health");
             this.takenAt = Objects.requireNonNull(takenAt, "takenAt");
+            this.groupsAt = takenAt;
             this.transactionsAt = takenAt;
             this.tieredAt = takenAt;
         }
@@ -233,6 +249,11 @@ public final class HealthSnapshot {
         public Builder groups(Observed<Map<String, GroupHealth>> byId) {
             this.groups = Objects.requireNonNull(byId, "byId");
             return this;
+        }
+
+        Builder groups(Observed<Map<String, GroupHealth>> byId, Instant at) {
+            this.groupsAt = at;
+            return groups(byId);
         }
 
         /**

@@ -11,7 +11,6 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthCause;
 import io.quorate.health.HealthCheck;
 import io.quorate.health.group.GroupHealth;
-import io.quorate.health.group.GroupWindows;
 import io.quorate.health.probe.ProbeReport;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
@@ -43,7 +42,7 @@ final class MonitorCycle {
     private final ConfigsOnChange onChange;
     private final SilentBrokers silentBrokers;
     private final CertificateWatch certificates;
-    private final GroupWindows windows = new GroupWindows();
+    private final GroupWatch groupWatch;
     private final StateDiffer states = new StateDiffer();
     private final GroupDiffer groups = new GroupDiffer();
     private final PartitionSurvey<OpenTransaction> transactions;
@@ -70,6 +69,7 @@ final class MonitorCycle {
         this.onChange = new ConfigsOnChange(source, sections);
         this.silentBrokers = new SilentBrokers(source, settings.interval());
         this.certificates = new CertificateWatch(source::certificates);
+        this.groupWatch = new GroupWatch(source, settings);
         this.transactions = new PartitionSurvey<>(
                 "transactions",
                 source::transactions,
@@ -98,6 +98,11 @@ final class MonitorCycle {
                 gate.answered();
             }
             state = silentBrokers.addTo(read());
+            if (settings.withGroups() && awaitGroups(begun)) {
+                at = time.now();
+                begun = time.nanos();
+                state = silentBrokers.addTo(read());
+            }
             gate.answered();
         } catch (OperationInterruptedException e) {
             gate.givenUp();
@@ -110,6 +115,18 @@ final class MonitorCycle {
         return seen(state, at, begun);
     }
 
+    /**
+     * Waits for the groups until half of the interval has passed. The first poll waits longer, because no snapshot can become too old
+     * yet, and some programs use only the first. Returns whether that took so long that the cluster must be read again.
+     */
+    private boolean awaitGroups(long begun) {
+        Duration half = settings.interval().dividedBy(2);
+        boolean patient = before == null && settings.callTimeout().compareTo(half) > 0;
+        long waitBegun = time.nanos();
+        groupWatch.refresh(patient ? settings.callTimeout() : half.minus(since(begun)));
+        return patient && since(waitBegun).compareTo(half) > 0;
+    }
+
     /** A server that rejected the settings has responded all along, so its response ends a pause only after an outage. */
     private boolean endsPause() {
         boolean responds = source.responds();
@@ -119,6 +136,7 @@ final class MonitorCycle {
 
     void stopBackgroundReads() {
         certificates.close();
+        groupWatch.reset();
     }
 
     MonitorCounters counters(long listenerFailures) {
@@ -171,7 +189,7 @@ final class MonitorCycle {
         }
         events.addAll(states.differences(state));
         Observed<Map<String, GroupHealth>> seenGroups =
-                settings.withGroups() ? readGroups() : ClusterSource.notAsked("groups");
+                settings.withGroups() ? groupWatch.last() : ClusterSource.notAsked("groups");
         if (settings.withGroups()) {
             transactions.refresh(state, health.status(), at);
         }
@@ -182,23 +200,13 @@ final class MonitorCycle {
                 .number(looks)
                 .state(state)
                 .readAt(sections.readAt(state.observedAt()))
-                .groups(seenGroups)
+                .groups(seenGroups, groupWatch.readAt())
                 .transactions(transactions.last(), transactions.readAt())
                 .tieredStorage(tiered.last(), tiered.readAt());
         addProbe(snapshot);
         statusChange(health, at, events);
         events.addAll(groups.differences(seenGroups, at));
         return new Look(snapshot.collectedIn(since(begun)).build(), events);
-    }
-
-    private Observed<Map<String, GroupHealth>> readGroups() {
-        try {
-            return windows.add(source.groups(), time.now());
-        } catch (OperationInterruptedException e) {
-            throw e;
-        } catch (RuntimeException | Error e) {
-            return windows.add(Observed.unavailable(AdminErrors.gap("groups", e)), time.now());
-        }
     }
 
     private void addProbe(HealthSnapshot.Builder snapshot) {
@@ -221,6 +229,7 @@ final class MonitorCycle {
 
     private Look unanswered(Gap gap, Throwable e, Gate.Permission permission, Instant at, long begun) {
         unanswered++;
+        groupWatch.reset();
         gate.silent(e);
         lastSilence = source.explain(gap);
         rejected = source.rejectsSettings();

@@ -30,7 +30,7 @@ final class SilentBrokers {
     /** Adds a gap for each listed broker that has not responded at any poll for a whole session. */
     ClusterState addTo(ClusterState state) {
         Set<Integer> silent =
-                state.quorum().value().isPresent() ? Set.of() : source.unresponsive(relevant(state), interval);
+                state.quorum().value().isPresent() ? Set.of() : source.unresponsive(state, relevant(state), interval);
         silentSince.keySet().retainAll(silent);
         silent.forEach(broker -> silentSince.putIfAbsent(broker, state.observedAt()));
         if (silent.isEmpty()) {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Removes the lag of groups without members where it consists of transaction markers only. A lag of n does if n producers
  * last wrote a marker, and nothing before the committed offset is as new as those markers. Without that proof (Kafka
- * before 2.8, no READ on the topic, expired producers), the lag stays. Used by one thread.
+ * before 2.8, no READ on the topic, expired producers), the lag stays. Thread-safe, because an interrupted read may overlap the next.
  */
 final class TrailingMarkers {
     private static final int MAX_MARKERS = 100;
@@ -34,7 +34,7 @@ final class TrailingMarkers {
     private Set<Tail> previous = Set.of();
 
     /** Checks a lag once, when two polls in a row have seen it. */
-    Map<String, ConsumerGroup> discount(Map<String, ConsumerGroup> groups, LeaderCalls leaders) {
+    synchronized Map<String, ConsumerGroup> discount(Map<String, ConsumerGroup> groups, LeaderCalls leaders) {
         Set<Tail> tails = new HashSet<>();
         groups.values().forEach(group -> tails.addAll(tails(group)));
         // A poll that misses a group must not discard a proof, because the producers may have expired since.

@@ -125,7 +125,7 @@ final class FakeSource implements ClusterSource {
     }
 
     @Override
-    public Set<Integer> unresponsive(Set<Integer> asked, Duration limit) {
+    public Set<Integer> unresponsive(ClusterState state, Set<Integer> asked, Duration limit) {
         return asked.stream().filter(dead::contains).collect(Collectors.toSet());
     }
 
@@ -146,10 +146,12 @@ final class FakeSource implements ClusterSource {
     }
 
     @Override
-    public Observed<Map<String, ConsumerGroup>> groups() {
+    public Supplier<Observed<Map<String, ConsumerGroup>>> groups() {
         calls.add("groups");
-        beforeGroups.run();
-        return groups;
+        return () -> {
+            beforeGroups.run();
+            return groups;
+        };
     }
 
     @Override

@@ -48,7 +48,7 @@ class LooksThatFailTest {
     @Test
     void theThreadOutlivesWhatNobodyDeclaredAndSaysTheCauseUntilALookSucceeds() throws Exception {
         BlockingQueue<Thread> failing = new ArrayBlockingQueue<>(1);
-        source.beforeGroups = () -> {
+        source.beforeProbe = () -> {
             boolean unused = failing.offer(Thread.currentThread());
             LooksThatFailTest.<RuntimeException>undeclared(new IOException("disk on fire"));
         };
@@ -69,7 +69,7 @@ class LooksThatFailTest {
         assertThat(failing.poll(30, TimeUnit.SECONDS)).isNotNull();
         assertThat(monitor.readiness().reason()).contains("a poll failed with java.io.IOException: disk on fire");
 
-        source.beforeGroups = () -> {};
+        source.beforeProbe = () -> {};
         assertThat(seen.poll(30, TimeUnit.SECONDS)).isNotNull();
         assertThat(seen.poll(30, TimeUnit.SECONDS)).isNotNull();
         assertThat(monitor.liveness().ok()).isTrue();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Clusters;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthPolicy;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +96,20 @@ class QuietMonitorTest {
         source.silent = false;
 
         assertThat(poll(1).status()).isEqualTo(HealthStatus.HEALTHY);
+    }
+
+    @Test
+    void groupsThatAreAllDeniedAreSeldomReadUntilTheyArePermitted() {
+        source.groups = Observed.unavailable(new Gap("groups", Gap.Kind.DENIED, "Missing ACL"));
+        poll(100);
+        assertThat(source.calls).filteredOn("groups"::equals).hasSizeLessThan(10);
+        assertThat(cycle.look().snapshot().groups().gaps()).isEqualTo(source.groups.gaps());
+
+        source.groups = Observed.present(Map.of());
+        poll(100);
+        source.calls.clear();
+        poll(5);
+        assertThat(source.calls).filteredOn("groups"::equals).hasSize(5);
     }
 
     private void finishThrottledMove() {
