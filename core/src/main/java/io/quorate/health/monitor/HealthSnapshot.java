@@ -112,8 +112,9 @@ public final class HealthSnapshot {
 
     /**
      * {@return when the read of {@link #groups()} started; empty if they are unavailable} A poll waits for groups for up to half of the
-     * poll interval, and the first one for at least one call timeout. A slower read continues in the background. Snapshots then have the
-     * previous result, until that read has run for three poll intervals plus twelve call timeouts.
+     * poll interval, and a slower read continues in the background. Snapshots then have the previous result, until that read has run for
+     * three poll intervals plus twelve call timeouts. The first poll waits that long, or one call timeout if the monitor has
+     * {@linkplain HealthMonitorBuilder#topics topics}.
      */
     public Optional<Instant> groupsReadAt() {
         return groups.value().map(any -> groupsAt);

@@ -121,9 +121,11 @@ final class MonitorCycle {
      */
     private boolean awaitGroups(long begun) {
         Duration half = settings.interval().dividedBy(2);
-        boolean patient = before == null && settings.callTimeout().compareTo(half) > 0;
+        // The readiness of an application's topics must not wait long for groups.
+        Duration first = source.ownTopics().isPresent() ? settings.callTimeout() : settings.stuckAfter();
+        boolean patient = before == null && first.compareTo(half) > 0;
         long waitBegun = time.nanos();
-        groupWatch.refresh(patient ? settings.callTimeout() : half.minus(since(begun)));
+        groupWatch.refresh(patient ? first : half.minus(since(begun)));
         return patient && since(waitBegun).compareTo(half) > 0;
     }
 

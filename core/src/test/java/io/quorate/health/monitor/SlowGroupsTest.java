@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.Clusters;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.TopicReadiness.Status;
+import io.quorate.internal.poll.Poller;
 import io.quorate.observe.Live;
 import io.quorate.time.ManualTime;
+import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +53,20 @@ class SlowGroupsTest {
         assertThat(poll().groups().isComplete()).isTrue();
         assertThat(status()).isEqualTo(Status.UP);
         assertThat(source.calls).filteredOn(call -> call.contains("TOPICS")).hasSize(2);
+    }
+
+    @Test
+    void withoutOwnTopicsTheFirstSnapshotWaitsLongerThanACallTimeout() {
+        source.ownTopics = Optional.empty();
+        source.beforeGroups = () -> Poller.pause(Time.system(), Duration.ofMillis(600), "a slow read");
+        Duration hour = Duration.ofHours(1);
+        var settings = new MonitorSettings(
+                INTERVAL, Duration.ofMillis(500), hour, hour, HealthPolicy.defaults(), true, 1, time);
+        try (HealthMonitor whole = new HealthMonitor(source, settings, new Listeners(), health -> true)) {
+            whole.look();
+
+            assertThat(whole.latest().orElseThrow().groups().isComplete()).isTrue();
+        }
     }
 
     @Test

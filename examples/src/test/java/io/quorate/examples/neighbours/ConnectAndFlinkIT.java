@@ -10,6 +10,7 @@ import io.quorate.group.transaction.OpenTransactions;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthStatus;
 import io.quorate.health.monitor.HealthMonitor;
+import io.quorate.health.monitor.HealthSnapshot;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.testkit.cluster.NodeSpec;
@@ -27,8 +28,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -123,9 +126,12 @@ class ConnectAndFlinkIT {
         try (HealthMonitor monitor = HealthMonitor.builder(cluster.clientConfig())
                 .pollInterval(Duration.ofMillis(300))
                 .start()) {
-            // A group's status needs a full window of polls.
-            Await.until(() -> assertThat(monitor.latest().filter(snapshot -> snapshot.number() > 15))
-                    .isPresent());
+            // A group's status needs a full window of reads.
+            Set<Instant> reads = new HashSet<>();
+            Await.until(() -> {
+                monitor.latest().flatMap(HealthSnapshot::groupsReadAt).ifPresent(reads::add);
+                assertThat(reads).hasSizeGreaterThan(15);
+            });
             var snapshot = monitor.latest().orElseThrow();
             assertNoAlarm(snapshot.health());
             assertThat(snapshot.groups().orElse(Map.of()))
