@@ -18,6 +18,8 @@ public final class CopyResult implements OperationResult {
     private final List<Gap> failures;
     private final String notes;
     private final List<Gap> doubts;
+    private final long afterFailure;
+    private final boolean mayExceedRetention;
 
     CopyResult(
             String topic,
@@ -26,7 +28,9 @@ public final class CopyResult implements OperationResult {
             long unknown,
             List<Gap> failures,
             String notes,
-            List<Gap> doubts) {
+            List<Gap> doubts,
+            long afterFailure,
+            boolean mayExceedRetention) {
         this.topic = topic;
         this.read = read;
         this.copied = copied;
@@ -34,6 +38,8 @@ public final class CopyResult implements OperationResult {
         this.failures = List.copyOf(failures);
         this.notes = notes;
         this.doubts = List.copyOf(doubts);
+        this.afterFailure = afterFailure;
+        this.mayExceedRetention = mayExceedRetention;
     }
 
     /** {@return how many records the brokers acknowledged} */
@@ -47,13 +53,30 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
+     * {@return how many acknowledged records follow a failed one in their source partition} They are counted in {@link #copied()}, and
+     * resuming at {@link #nextOffsets()} writes them again.
+     */
+    public long copiedAfterFailure() {
+        return afterFailure;
+    }
+
+    /**
+     * {@return whether the copies alone may exceed a target's {@code retention.bytes}, so that Kafka deletes some} Check this before you
+     * delete the source, because only a certain loss makes the copy fail. It is also true if the limit cannot be read and a partition
+     * received more than 1 MiB. With {@code DESCRIBE} on the cluster, the sizes of the logs rule out more cases.
+     */
+    public boolean mayExceedRetention() {
+        return mayExceedRetention;
+    }
+
+    /**
      * Returns the offsets at which the copy can resume. To resume, pass them to {@link RecordQuery#fromOffsets}. After a failed write,
      * resuming at these offsets may repeat records that were in flight. A partition that could not be read when the copy started is missing
      * from the map, unless the copy's query gave its start offset. Before you resume, add an offset for any missing partition, because
      * {@code fromOffsets} needs one for every selected partition.
      *
      * @return the first unprocessed offset of each source partition. An offset is processed if its record was copied, was filtered out by
-     *     the query, or was skipped and reported in {@link #gaps()}
+     *     the query (also by {@link RecordQuery#until}), or was skipped and reported in {@link #gaps()}
      */
     public SortedMap<Integer, Long> nextOffsets() {
         return read.nextOffsets();
@@ -70,6 +93,8 @@ public final class CopyResult implements OperationResult {
      * <p>A compacted target topic keeps only the last record that is written for each key. If the copy cannot tell which source record of a
      * key is the newest, the target may therefore keep an older value. This happens, for example, if a key occurs in several source
      * partitions with the same timestamp. If the target is known to be compacted, the list also reports this risk.
+     *
+     * <p>The list also names a target whose {@code retention.bytes} is certain to delete some of the copies.
      */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();
@@ -94,8 +119,16 @@ public final class CopyResult implements OperationResult {
                 + ReadResult.lines(failures.stream()
                         .map(gap -> "Not copied: " + gap.describe())
                         .toList())
-                + (complete ? "" : "\n" + read.continuation());
+                + (complete ? "" : "\n" + read.continuation() + repeats(afterFailure));
         return Reasons.from(text, gaps().stream().map(Gap::cause));
+    }
+
+    /** The sentence that follows the advice to continue. */
+    static String repeats(long afterFailure) {
+        return afterFailure == 0
+                ? ""
+                : " That repeats " + Text.count(afterFailure, "later record")
+                        + " which the brokers have already acknowledged.";
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -44,6 +45,10 @@ final class Copying<K, V> {
     private final Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping;
     private final List<Gap> doubts = new ArrayList<>();
     private final Set<String> unknownPolicy = new TreeSet<>();
+    private final Map<Integer, Progress> progress = new HashMap<>();
+    private final Map<String, SizeRetention> retention = new TreeMap<>();
+    private final List<String> retentionNotes = new ArrayList<>();
+    private final List<Gap> overflows = new ArrayList<>();
 
     /** By partition, the offset before which an earlier copy may have taken records. Empty once they are compared. */
     private final Map<Integer, Long> earlier = new HashMap<>();
@@ -56,7 +61,6 @@ final class Copying<K, V> {
     private final AtomicLong copied = new AtomicLong();
     private final AtomicLong unknown = new AtomicLong();
     private final List<Gap> failures = new CopyOnWriteArrayList<>();
-    private final Map<Integer, Long> firstFailed = new ConcurrentHashMap<>();
     private final Map<Refusal, Long> refusals = new ConcurrentHashMap<>();
 
     Copying(
@@ -110,11 +114,14 @@ final class Copying<K, V> {
                 failures.add(new Gap("the rest of topic " + reading.selection.topic, Gap.Kind.FAILED, e.toString()));
             }
             writing.flush();
+            retention.forEach((topic, target) ->
+                    target.judge(writing.traffic(topic), overflows::add, note -> retentionNotes.add("Note: " + note)));
         } catch (OperationInterruptedException e) {
             // The producer is closed, so each record that is not acknowledged has been noted.
             OperationInterruptedException told = new OperationInterruptedException("the copy of topic "
                     + reading.selection.topic + " after " + Text.count(copied.get(), "record") + " ("
-                    + read().continuation()
+                    + read().continuation() + CopyResult.repeats(afterFailure())
+                    + " Records that were in flight may have been written."
                     + doubt().map(cause -> " Also, " + cause).orElse("") + ")");
             told.addSuppressed(e);
             throw told;
@@ -122,11 +129,27 @@ final class Copying<K, V> {
     }
 
     private CopyResult result() {
+        ReadResult<K, V> read = read();
         refusals.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue())
-                .forEach(one -> failures.add(one.getKey().at(reading.selection.topic, one.getValue())));
+                .forEach(one ->
+                        failures.add(one.getKey().at(reading.selection.topic, one.getValue(), read.nextOffsets())));
         doubt().ifPresent(cause -> addDoubt(Gap.Kind.FAILED, cause));
-        return new CopyResult(reading.selection.topic, read(), copied.get(), unknown.get(), failures, notes(), doubts);
+        doubts.addAll(overflows);
+        return new CopyResult(
+                reading.selection.topic,
+                read,
+                copied.get(),
+                unknown.get(),
+                failures,
+                notes(),
+                doubts,
+                afterFailure(),
+                !overflows.isEmpty() || !retentionNotes.isEmpty());
+    }
+
+    private long afterFailure() {
+        return progress.values().stream().mapToLong(Progress::afterFailure).sum();
     }
 
     private String notes() {
@@ -134,6 +157,7 @@ final class Copying<K, V> {
                         ? ""
                         : "\nLeft out " + Text.count(superseded, "record")
                                 + " with a newer value in another partition.")
+                + ReadResult.lines(retentionNotes)
                 + (maySplitKeys
                         ? "\nNote: some keys of the source are not where Java's default partitioner puts them. If their producers"
                                 + " use another one, as librdkafka does, new values and tombstones may go to other partitions than the"
@@ -220,7 +244,7 @@ final class Copying<K, V> {
 
     private ReadResult<K, V> read() {
         SortedMap<Integer, Long> next = reading.nextOffsets();
-        next.putAll(firstFailed);
+        progress.forEach((partition, one) -> one.firstFailed().ifPresent(offset -> next.put(partition, offset)));
         return new ReadResult<>(reading, List.of(), next);
     }
 
@@ -229,11 +253,9 @@ final class Copying<K, V> {
             return false;
         }
         ProducerRecord<byte[], byte[]> record = requireNonNull(mapping.apply(raw), "the mapping returned null");
-        int partition = raw.partition();
-        long offset = raw.offset();
         Optional<Gap> objection = targets.objection(record);
         if (objection.isPresent()) {
-            note(partition, offset, Delivery.notWritten(objection.get()));
+            listener(raw).accept(Delivery.notWritten(objection.get()));
             return false;
         }
         if (isSuperseded(raw, record)) {
@@ -241,7 +263,14 @@ final class Copying<K, V> {
         } else {
             maySplitKeys = maySplitKeys || maySplitKey(raw, record);
             writing.fit(targets, record.topic());
-            writing.send(record, delivery -> note(partition, offset, delivery));
+            long bytes = Writing.size(record);
+            SizeRetention target = retention.computeIfAbsent(
+                    record.topic(), topic -> new SizeRetention(reading.cluster, targets, topic));
+            writing.send(record, listener(raw).andThen(delivery -> delivery.metadata()
+                    .ifPresent(at -> target.add(at, bytes))));
+            if (targets.mayBeTooLarge(record.topic(), bytes)) {
+                writing.flush(); // or later records would pass it, and be written again when the copy continues
+            }
         }
         return true;
     }
@@ -253,6 +282,15 @@ final class Copying<K, V> {
                 && NewestValues.javaHash(raw.key()) % reading.partitionCount() != raw.partition();
     }
 
+    /** Takes the outcome of the next record, without keeping the record in memory. */
+    private Consumer<Delivery> listener(ConsumerRecord<byte[], byte[]> raw) {
+        int partition = raw.partition();
+        long offset = raw.offset();
+        return progress.computeIfAbsent(partition, any -> new Progress())
+                .sending(offset)
+                .andThen(delivery -> note(partition, offset, delivery));
+    }
+
     private void note(int partition, long offset, Delivery delivery) {
         Optional<Gap> failure = delivery.failure();
         if (failure.isEmpty()) {
@@ -262,7 +300,6 @@ final class Copying<K, V> {
         if (delivery.isOutcomeUnknown()) {
             unknown.incrementAndGet();
         }
-        firstFailed.merge(partition, offset, Math::min);
         Gap gap = failure.get();
         Refusal refusal = new Refusal(partition, gap);
         if (refusals.size() < MAX_FAILURES || refusals.containsKey(refusal)) {
@@ -272,12 +309,15 @@ final class Copying<K, V> {
 
     /** The records in flight usually fail for the same reason, so only the first of them is named. */
     private record Refusal(int partition, Gap gap) {
-        Gap at(String topic, long offset) {
+        Gap at(String topic, long offset, Map<Integer, Long> next) {
+            // Skipping any but the first failure of a partition would skip the earlier ones too.
+            String skip = next.getOrDefault(partition, offset) == offset
+                    ? "; or skip the record by continuing at offset " + (offset + 1) + " in that partition."
+                    : ".";
             // Continuing alone would stop at the same record.
             String advice = AdminErrors.isReasonOf(gap.cause(), RecordTooLargeException.class)
                     ? " First raise that limit (on the target, max.message.bytes), or set the client's compression.type"
-                            + " to that of the source's producer; or skip the record by continuing at offset "
-                            + (offset + 1) + "."
+                            + " to that of the source's producer" + skip
                     : "";
             return new Gap(
                     "offset " + offset + " of " + topic + "-" + partition + " to " + gap.subject(),

@@ -30,6 +30,7 @@ public final class ReadResult<K, V> implements OperationResult {
     private final List<Gap> gaps;
     private final List<String> notes;
     private final List<Integer> unlocated;
+    private final List<String> passedOver;
 
     ReadResult(Reading<K, V> reading, List<ConsumerRecord<K, V>> records, SortedMap<Integer, Long> nextOffsets) {
         this.topic = reading.selection.topic;
@@ -41,6 +42,10 @@ public final class ReadResult<K, V> implements OperationResult {
         this.gaps = List.copyOf(reading.gaps);
         this.notes = List.copyOf(reading.notes);
         this.unlocated = reading.unlocated();
+        this.passedOver = reading.tooNew.entrySet().stream()
+                .filter(first -> first.getValue() < nextOffsets.getOrDefault(first.getKey(), 0L))
+                .map(first -> "offset " + first.getValue() + " of " + topic + "-" + first.getKey())
+                .toList();
     }
 
     /** {@return the records read by {@link Records#first} or {@link Records#last}, oldest first; empty for other kinds of read} */
@@ -60,7 +65,8 @@ public final class ReadResult<K, V> implements OperationResult {
 
     /**
      * {@return the next offset to read in each partition} To resume, pass the map to {@link RecordQuery#fromOffsets}. If a partition's
-     * offsets could not be looked up, the map includes the partition only if the query has a start offset for that partition.
+     * offsets could not be looked up, the map includes the partition only if the query has a start offset for that partition. The
+     * offsets are past the records that {@link RecordQuery#until} left out.
      */
     public SortedMap<Integer, Long> nextOffsets() {
         return nextOffsets;
@@ -95,6 +101,11 @@ public final class ReadResult<K, V> implements OperationResult {
     String details() {
         return lines(gaps.stream().map(gap -> "Not read: " + gap.describe()).toList())
                 + lines(notes)
+                + (passedOver.isEmpty()
+                        ? ""
+                        : "\nNote: nextOffsets() is past newer records that until(time) left out, starting at "
+                                + Text.list(passedOver)
+                                + ". To get them, repeat the query with from(time) in place of until(time), and with untilOffsets(nextOffsets()).")
                 + (unreadable == 0 ? "" : "\n" + Text.count(unreadable, "record") + " could not be deserialized.")
                 + lines(heldBack.entrySet().stream()
                         .map(held -> "An open transaction holds back " + Text.count(held.getValue(), "offset") + " of "

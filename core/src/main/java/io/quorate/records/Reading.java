@@ -54,6 +54,8 @@ final class Reading<K, V> {
     final Set<String> notes = new LinkedHashSet<>();
     /** The partitions that a follower waits for, each with the gap that lasts until it is back. */
     final Map<TopicPartition, Gap> awaited = new HashMap<>();
+    /** By partition, the first offset that the end time left out. */
+    final SortedMap<Integer, Long> tooNew = new TreeMap<>();
 
     long count;
     long unreadable;
@@ -332,6 +334,9 @@ final class Reading<K, V> {
     Found<K, V> select(ConsumerRecord<byte[], byte[]> raw) {
         boolean ageUnknown = raw.timestamp() < 0 && (selection.fromTime != null || selection.untilTime != null);
         if (!ageUnknown && !selection.includesTime(raw.timestamp())) {
+            if (selection.untilTime != null && raw.timestamp() >= selection.untilTime) {
+                tooNew.merge(raw.partition(), raw.offset(), Math::min);
+            }
             return null;
         }
         ConsumerRecord<K, V> decoded;

@@ -184,6 +184,9 @@ public final class RecordQuery<K, V> {
      * add {@link #untilOffsets} to read less. {@link Records#follow} refuses an end time without end offsets. A record without a timestamp
      * is reported as a gap.
      *
+     * <p>This is a filter: a query that resumes at the result's {@code nextOffsets()} never sees the newer records that were left out. For
+     * a recurring job, pass the result of {@code TopicOperations.offsetsAt} to {@link #untilOffsets} instead.
+     *
      * @param time the first timestamp that is not selected
      * @return the new query
      */

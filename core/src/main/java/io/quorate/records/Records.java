@@ -220,6 +220,13 @@ public final class Records {
      * a topic to itself. The copy stops at the first record that cannot be written. If the thread is interrupted, the exception's message
      * contains the offsets at which to continue. The source is not changed: a second call copies the records again.
      *
+     * <p>The copy waits for the outcome of a record that may be too large for the target, so that no later record passes it. Without
+     * {@code DESCRIBE_CONFIGS} on the target, it can only guess which those are. After other failures, records that were in flight may
+     * still be written; see {@link CopyResult#copiedAfterFailure()}.
+     *
+     * <p>The result is not a success if the copies alone are certain to exceed the target's {@code retention.bytes} so far that Kafka
+     * deletes some. This is checked after writing. If it is only possible, see {@link CopyResult#mayExceedRetention()}.
+     *
      * <p>The copy uses gzip, unless the cluster is Azure Event Hubs or the client settings have a {@code compression.type}. For a faster
      * copy, set that config to zstd or lz4. Unless the client settings have a {@code batch.size}, batches are as large as the target topic
      * and the heap allow, up to 512 KB. Without {@code DESCRIBE_CONFIGS} on the target, batches are at most 16 KB instead. Records without

@@ -10,8 +10,10 @@ import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.text.Reasons;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -22,11 +24,17 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Checks where records are to go before a producer sees them, which would create a missing topic. For one operation. */
 final class Targets {
+    /** About the default of {@code max.message.bytes}. */
+    private static final long USUAL_LIMIT = 1_000_000;
+
+    private static final long SMALL_RECORD = 1024;
+
     private final Cluster cluster;
     private final MissingTopics missing;
     private final Map<String, Reply<Topic>> topics = new HashMap<>();
     private final Map<String, Gap> failures = new HashMap<>();
     private final Map<String, Optional<Config>> configs = new HashMap<>();
+    private final Map<String, Long> safeSizes = new HashMap<>();
 
     Targets(Cluster cluster) {
         this.cluster = cluster;
@@ -97,11 +105,39 @@ final class Targets {
                 limit == 0 ? WriteSizes.USUAL_BATCH : segment < limit ? Math.min(safe, WriteSizes.USUAL_BATCH) : safe);
     }
 
+    /**
+     * Whether the brokers may reject the next record for its size before compression. If the limit is unknown, that is a record which is
+     * clearly larger than all before it, so that ordinary ones are rarely suspected.
+     */
+    boolean mayBeTooLarge(String name, long bytes) {
+        long stored = WriteSizes.storedAtMost(1, bytes);
+        if (stored <= safeSizes.getOrDefault(name, 0L)) {
+            return false;
+        }
+        long limit = Math.min(
+                WriteSizes.number(config(name, "max.message.bytes").orElse("")),
+                WriteSizes.number(config(name, "segment.bytes").orElse("")));
+        safeSizes.put(name, limit > 0 ? limit : Math.min(USUAL_LIMIT, stored + stored / 8));
+        return stored > (limit > 0 ? limit : SMALL_RECORD);
+    }
+
+    /** The brokers that led a topic to which there was no objection. */
+    List<Integer> leaders(String name) {
+        Topic topic = topic(name).get();
+        return IntStream.range(0, topic.partitionCount())
+                .map(topic::leader)
+                .filter(id -> id >= 0)
+                .distinct()
+                .boxed()
+                .toList();
+    }
+
     boolean isEventHubs() {
         return cluster.settings().safeCompression().equals("none");
     }
 
-    private Optional<String> config(String name, String key) {
+    /** Empty if the configs cannot be read. */
+    Optional<String> config(String name, String key) {
         return configs.computeIfAbsent(name, any -> cluster.calls()
                         .configs()
                         .describe(ConfigCalls.topic(name))

@@ -63,6 +63,11 @@ final class WriteSizes {
         window = Math.max(MIN_WINDOW, Math.min(inTime, Math.max(USUAL_WINDOW, throttled ? 0 : 2 * window())));
     }
 
+    /** The space that records of this total size take if they do not compress, and each has a batch and a codec's frame to itself. */
+    static long storedAtMost(long records, long bytes) {
+        return bytes + bytes / 64 + 128 * records;
+    }
+
     /** Zero, the most cautious value, for what is no number, such as the variable of a config provider. */
     static long number(@Nullable Object value) {
         String text = String.valueOf(value).strip();

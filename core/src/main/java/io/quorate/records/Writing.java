@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Writing implements AutoCloseable {
     private static final int RECORD_OVERHEAD = 16;
+    private static final int HEADER_OVERHEAD = 4;
     private static final int COPY_LINGER_MILLIS = 500;
 
     private final Map<String, Object> settings;
@@ -45,9 +46,16 @@ final class Writing implements AutoCloseable {
     private final Set<String> topics = new HashSet<>();
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicBoolean diagnosed = new AtomicBoolean();
+    /** That of the producers that were replaced, by topic. */
+    private final Map<String, Traffic> earlier = new HashMap<>();
+
     private Producer<byte[], byte[]> producer;
     private boolean closed;
     private long unflushedBytes;
+    private long largest;
+
+    /** What was sent to a topic, with retries: the records and their compressed bytes. No record was larger than the largest. */
+    record Traffic(long records, long bytes, long largest) {}
 
     private Writing(AdminCalls calls, Map<String, Object> settings, Targets targets, Optional<String> topic) {
         this.calls = calls;
@@ -72,6 +80,7 @@ final class Writing implements AutoCloseable {
             targets.addTo(sizes, topic);
             if (sizes.batch() < before) {
                 flush();
+                topics.forEach(name -> earlier.put(name, traffic(name)));
                 close();
                 producer = open(settings, sizes.batch());
                 closed = false;
@@ -149,6 +158,8 @@ final class Writing implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // the callback has the outcome
     void send(ProducerRecord<byte[], byte[]> record, Consumer<Delivery> listener) {
         String topic = record.topic();
+        long bytes = size(record);
+        largest = Math.max(largest, bytes);
         // A producer that has failed for good reports a record twice: from send, and when it aborts the record's batch.
         AtomicBoolean reported = new AtomicBoolean();
         Consumer<Delivery> once = delivery -> {
@@ -171,10 +182,7 @@ final class Writing implements AutoCloseable {
             once.accept(Delivery.notWritten(gap(topic, e)));
         }
         pending.incrementAndGet();
-        unflushedBytes += RECORD_OVERHEAD + size(record.key()) + size(record.value());
-        for (Header header : record.headers()) {
-            unflushedBytes += header.key().length() + size(header.value());
-        }
+        unflushedBytes += bytes;
         if (unflushedBytes >= sizes.window()) {
             long start = Time.system().nanos();
             flush();
@@ -194,6 +202,32 @@ final class Writing implements AutoCloseable {
                 .anyMatch(metric -> metric.metricName().name().equals("produce-throttle-time-max")
                         && metric.metricValue() instanceof Double millis
                         && millis > 0);
+    }
+
+    /** Call this after a flush, and before closing. */
+    Traffic traffic(String topic) {
+        Traffic before = earlier.getOrDefault(topic, new Traffic(0, 0, 0));
+        return new Traffic(
+                before.records() + total(topic, "record-send-total"),
+                before.bytes() + total(topic, "byte-total"),
+                largest);
+    }
+
+    private long total(String topic, String name) {
+        return producer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals(name)
+                        && topic.equals(metric.metricName().tags().get("topic")))
+                .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
+                .sum();
+    }
+
+    /** About the bytes that a record takes in a batch, before compression. */
+    static long size(ProducerRecord<byte[], byte[]> record) {
+        long bytes = RECORD_OVERHEAD + size(record.key()) + size(record.value());
+        for (Header header : record.headers()) {
+            bytes += HEADER_OVERHEAD + header.key().length() + size(header.value());
+        }
+        return bytes;
     }
 
     private static long size(byte @Nullable [] bytes) {

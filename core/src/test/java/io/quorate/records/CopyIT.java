@@ -12,11 +12,14 @@ import io.quorate.time.Time;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
@@ -211,16 +214,8 @@ class CopyIT {
     @Test
     void aTargetWhosePolicyMayNotBeReadGetsEveryRecordAndANote() {
         create("unknown", 1, Map.of());
-        Admin denied = (Admin) Proxy.newProxyInstance(
-                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("describeConfigs")) {
-                        throw new TopicAuthorizationException(Set.of("unknown"));
-                    }
-                    return method.invoke(KAFKA.cluster().admin(), arguments);
-                });
 
-        CopyResult copy = Records.using(denied, KAFKA.cluster().clientConfig(), Live.LONG_ENOUGH, () -> false)
-                .copy(ACCOUNTS, "unknown");
+        CopyResult copy = denying("describeConfigs").copy(ACCOUNTS, "unknown");
 
         assertThat(copy.isSuccess()).isTrue();
         assertThat(copy.describe()).contains("cleanup.policy of topic unknown", "DESCRIBE_CONFIGS");
@@ -277,6 +272,139 @@ class CopyIT {
         records.copy(tied.filter(raw -> new String(raw.value(), StandardCharsets.UTF_8).equals("right")), "untied")
                 .throwIfFailed();
         assertThat(table("untied")).isEqualTo(Map.of("k", "right"));
+    }
+
+    @Test
+    void skippingALargeRecordRepeatsNoOther() {
+        create("pay.DLT", 1, Map.of());
+        send(IntStream.range(0, 1000)
+                .mapToObj(number ->
+                        new ProducerRecord<>("pay.DLT", "k" + number, noise(number, number == 10 ? 100_000 : 100)))
+                .toList());
+        var dead = RecordQuery.bytes("pay.DLT");
+        try (Quorate limited = connect(Map.of("max.request.size", 50_000))) {
+            Map.of("pay", records, "pay-denied", denying("describeConfigs"), "pay-producer", limited.records())
+                    .forEach((topic, client) -> {
+                        create(topic, 3, Map.of("max.message.bytes", "65536"));
+
+                        CopyResult failed = client.copy(dead, topic);
+
+                        assertThat(failed.describe())
+                                .contains("Copied 10 ", "continuing at offset 11")
+                                .doesNotContain("repeats");
+                        assertThat(failed.nextOffsets()).isEqualTo(Map.of(0, 10L));
+                        client.copy(dead.fromOffset(11), topic).throwIfFailed();
+                        assertThat(stored(topic))
+                                .extracting(ConsumerRecord::key)
+                                .hasSize(999)
+                                .doesNotHaveDuplicates();
+                    });
+        }
+    }
+
+    @Test
+    void aFailureCountsTheRecordsThatContinuingRepeats() {
+        create("mixed", 2, Map.of());
+        create("punctual", 2, Map.of("message.timestamp.before.max.ms", "86400000"));
+        send(IntStream.range(0, 200)
+                .mapToObj(number -> new ProducerRecord<>("mixed", number % 2, "k" + number, "v"))
+                .toList());
+        var query = RecordQuery.bytes("mixed").filter(raw -> raw.offset() % 2 == 0);
+
+        CopyResult failed = records.copy(
+                query,
+                raw -> raw.offset() == 10
+                        ? new ProducerRecord<>("punctual", 1, 1L, raw.key(), raw.value())
+                        : new ProducerRecord<>("punctual", 0, raw.key(), raw.value()));
+        records.copy(query.fromOffsets(failed.nextOffsets()), "punctual").throwIfFailed();
+
+        List<String> keys = stored("punctual").stream().map(ConsumerRecord::key).toList();
+        assertThat(Set.copyOf(keys)).hasSize(100);
+        assertThat(failed.copiedAfterFailure()).isPositive().isEqualTo(keys.size() - 100L);
+        assertThat(failed.describe()).contains("repeats " + (keys.size() - 100) + " later record");
+    }
+
+    @Test
+    void anEndTimeSaysWhatContinuingWouldSkipAndHowToGetIt() {
+        List.of("ship.DLT", "ship").forEach(topic -> create(topic, 1, Map.of()));
+        send(IntStream.range(0, 9)
+                .mapToObj(number -> new ProducerRecord<>("ship.DLT", 0, NOW - 2 + number % 3, "k" + number, "v"))
+                .toList());
+        var dead = RecordQuery.bytes("ship.DLT");
+        Instant time = Instant.ofEpochMilli(NOW);
+
+        CopyResult old = records.copy(dead.until(time), "ship");
+        CopyResult rest = records.copy(dead.from(time).untilOffsets(old.nextOffsets()), "ship");
+
+        assertThat(old.isSuccess()).isTrue();
+        assertThat(old.nextOffsets()).isEqualTo(Map.of(0, 9L));
+        assertThat(List.of(old.describe(), records.first(dead.until(time), 9).describe()))
+                .allSatisfy(text -> assertThat(text).contains("until(time) left out", "offset 2 of ship.DLT-0"));
+        assertThat(List.of(rest.describe(), records.first(dead.until(time), 1).describe()))
+                .noneMatch(text -> text.contains("until"));
+        assertThat(stored("ship")).extracting(ConsumerRecord::key).hasSize(9).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void onlyCopiesThatAreCertainToOverflowTheTargetFail() {
+        create("bulk", 1, Map.of());
+        send(IntStream.range(0, 4000)
+                .mapToObj(number -> new ProducerRecord<>("bulk", "k" + number, noise(number, 1000)))
+                .toList());
+        Records withoutSizes = denying("describeLogDirs");
+        Map<String, String> zstd = Map.of("compression.type", "zstd");
+        Map<String, String> fitsCompressed = Map.of("retention.bytes", "3500000");
+
+        assertThat(copyBulk(withoutSizes, "bulk.full", Map.of())).isEqualTo("fails");
+        assertThat(copyBulk(records, "bulk.zstd", zstd)).isEqualTo("fails");
+        assertThat(copyBulk(withoutSizes, "bulk.unmeasured", zstd)).isEqualTo("warns");
+        assertThat(copyBulk(denying("describeConfigs"), "bulk.denied", Map.of()))
+                .isEqualTo("warns");
+        assertThat(copyBulk(records, "bulk.segment", Map.of("segment.bytes", "9000000")))
+                .isEqualTo("warns");
+        assertThat(copyBulk(records, "bulk.both", Map.of("cleanup.policy", "compact,delete")))
+                .isEqualTo("warns");
+        assertThat(copyBulk(records, "bulk.compact", COMPACT)).isEqualTo("fits");
+        assertThat(copyBulk(withoutSizes, "bulk.gzip", fitsCompressed)).isEqualTo("fits");
+        assertThat(size("bulk.gzip")).isLessThan(3_500_000);
+
+        // A full topic takes a replay that is small, or small when compressed.
+        var bulk = RecordQuery.bytes("bulk");
+        assertThat(verdict(withoutSizes.copy(bulk.limit(100), "bulk.full"))).isEqualTo("fits");
+        assertThat(verdict(withoutSizes.copy(bulk, raw -> new ProducerRecord<>("bulk.full", new byte[1000]))))
+                .isEqualTo("fits");
+        assertThat(verdict(records.copy(bulk, raw -> new ProducerRecord<>("bulk.zstd", new byte[1000]))))
+                .isEqualTo("warns");
+    }
+
+    private static String copyBulk(Records client, String topic, Map<String, String> more) {
+        Map<String, String> configs = new HashMap<>(Map.of("retention.bytes", "500000", "segment.bytes", "1048576"));
+        configs.putAll(more);
+        create(topic, 1, configs);
+        return verdict(client.copy(RecordQuery.bytes("bulk"), topic));
+    }
+
+    private static String verdict(CopyResult copy) {
+        assertThat(copy.describe()).doesNotContain("To continue");
+        assertThat(copy.describe().contains("retention.bytes")).isEqualTo(copy.mayExceedRetention());
+        return !copy.isSuccess() ? "fails" : copy.mayExceedRetention() ? "warns" : "fits";
+    }
+
+    private static String noise(int seed, int length) {
+        byte[] bytes = new byte[length * 3 / 4];
+        new Random(seed).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    private static Records denying(String call) {
+        Admin denied = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals(call)) {
+                        throw new TopicAuthorizationException(Set.of("unknown"));
+                    }
+                    return method.invoke(KAFKA.cluster().admin(), arguments);
+                });
+        return Records.using(denied, KAFKA.cluster().clientConfig(), Live.LONG_ENOUGH, () -> false);
     }
 
     private static Quorate connect(Map<String, Object> more) {

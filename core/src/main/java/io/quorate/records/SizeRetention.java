@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.records;
+
+import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.text.Text;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Whether the copies in one topic fit its {@code retention.bytes}. Kafka deletes a segment if the rest of the partition still reaches
+ * that limit. So older records do not endanger the copies, and a loss is certain once the copies alone exceed the limit by a segment.
+ */
+final class SizeRetention {
+    /** The smallest segment of Kafka 4. Less is not worth a warning that the limit is unknown. */
+    private static final long SMALL_COPY = 1 << 20;
+
+    private final Cluster cluster;
+    private final Targets targets;
+    private final String topic;
+    private final Map<TopicPartition, Copies> copies = new ConcurrentHashMap<>();
+
+    /** Those in one partition, with their first offset and their size before compression. */
+    private record Copies(long first, long count, long bytes) {
+        Copies and(Copies later) {
+            return new Copies(first, count + later.count, bytes + later.bytes);
+        }
+    }
+
+    SizeRetention(Cluster cluster, Targets targets, String topic) {
+        this.cluster = cluster;
+        this.targets = targets;
+        this.topic = topic;
+    }
+
+    /** Counts an acknowledged record. Any thread may call this. */
+    void add(RecordMetadata at, long bytes) {
+        copies.merge(new TopicPartition(topic, at.partition()), new Copies(at.offset(), 1, bytes), Copies::and);
+    }
+
+    /** Reports a certain loss as a failure, and a possible one as a warning. Sends no request for copies that are below the limit. */
+    void judge(Writing.Traffic sent, Consumer<Gap> failure, Consumer<String> warning) {
+        if (targets.config(topic, "retention.bytes").isEmpty()
+                && !above(SMALL_COPY).isEmpty()) {
+            warning.accept("could not read the retention.bytes of topic " + topic
+                    + ", which needs DESCRIBE_CONFIGS. Check that the copies fit before you delete the source.");
+        }
+        long limit = WriteSizes.number(config("retention.bytes"));
+        if ((limit == 0 && !config("retention.bytes").equals("0"))
+                || !config("cleanup.policy").contains("delete")) {
+            return;
+        }
+        long surplus = sent.records()
+                - copies.values().stream().mapToLong(Copies::count).sum();
+        boolean storedAsSent = surplus >= 0 && config("compression.type").equals("producer");
+        List<TopicPartition> large = above(limit);
+        if (large.isEmpty() || (storedAsSent && sent.bytes() <= limit)) {
+            return;
+        }
+        Map<TopicPartition, Long> sizes = logSizes(large);
+        if (large.stream().allMatch(partition -> sizes.getOrDefault(partition, limit) < limit)) {
+            return;
+        }
+        long most = limit + WriteSizes.number(config("segment.bytes"));
+        // The producer counts bytes by topic, and also for records that were sent again or rejected.
+        long stored = storedAsSent ? sent.bytes() - surplus * WriteSizes.storedAtMost(1, sent.largest()) : 0;
+        long room = copies.values().stream()
+                .mapToLong(all -> Math.min(most, WriteSizes.storedAtMost(all.count(), all.bytes())))
+                .sum();
+        String excess = "retention.bytes=" + limit + ", which applies to each partition";
+        String remedy = " Keep the source. To retain all records, copy them to an empty topic with a higher limit.";
+        // Compaction may make room in time.
+        if (!config("cleanup.policy").contains("compact") && (stored > room || overflowsAlone(sizes, limit, most))) {
+            failure.accept(new Gap(
+                    "the copies in topic " + topic,
+                    Gap.Kind.FAILED,
+                    "they exceed " + excess + ", so Kafka deletes the first of them." + remedy));
+        } else {
+            warning.accept("the copies in " + Text.list(large) + " may exceed " + excess
+                    + ", so Kafka may delete the first of them." + remedy);
+        }
+    }
+
+    private List<TopicPartition> above(long bytes) {
+        return copies.entrySet().stream()
+                .filter(one -> one.getValue().bytes() > bytes)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Empty without DESCRIBE on the cluster, and for a tiered topic, of which the log dirs hold only a part. */
+    private Map<TopicPartition, Long> logSizes(List<TopicPartition> partitions) {
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        if (!config("remote.storage.enable").equals("true")) {
+            cluster.calls()
+                    .replicas()
+                    .logDirs(targets.leaders(topic), dirs -> dirs.values().stream()
+                            .flatMap(dir -> dir.replicaInfos().entrySet().stream())
+                            .filter(replica -> copies.containsKey(replica.getKey()))
+                            .toList())
+                    .forEach((broker, reply) -> reply.observed(topic)
+                            .orElse(List.of())
+                            .forEach(replica -> sizes.merge(
+                                    replica.getKey(), replica.getValue().size(), Math::max)));
+        }
+        sizes.keySet().retainAll(partitions);
+        return sizes;
+    }
+
+    /** Whether a log of nothing but copies is too large, or is full and has lost some. This holds however the broker compresses. */
+    private boolean overflowsAlone(Map<TopicPartition, Long> sizes, long limit, long most) {
+        Map<TopicPartition, Long> starts = offsets(OffsetQuery.START, sizes.keySet());
+        Map<TopicPartition, Long> ends = offsets(OffsetQuery.END, sizes.keySet());
+        return copies.entrySet().stream().anyMatch(one -> {
+            long first = one.getValue().first();
+            long size = sizes.getOrDefault(one.getKey(), -1L);
+            boolean alone = ends.getOrDefault(one.getKey(), -1L)
+                    == first + one.getValue().count();
+            boolean lost = starts.getOrDefault(one.getKey(), first) > first;
+            return alone && (lost ? size >= limit : first == 0 && size > most);
+        });
+    }
+
+    private Map<TopicPartition, Long> offsets(OffsetQuery query, Collection<TopicPartition> partitions) {
+        return cluster.calls()
+                .leaders(List.of())
+                .offsets(query, partitions)
+                .observed(Reading::subject)
+                .orElse(Map.of());
+    }
+
+    private String config(String key) {
+        return targets.config(topic, key).orElse("");
+    }
+}
