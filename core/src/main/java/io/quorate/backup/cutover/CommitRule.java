@@ -146,7 +146,8 @@ final class CommitRule {
                     + " at the target, but " + skipped.get(0).describe() + " at the source is unread" + counts;
             String consume = "Let the group read these records at the source";
             if (there <= log.target.log().start() && skipped.stream().allMatch(log::isExpired)) {
-                findings.unread(subject, seen + "; that record has expired", consume + ", or use acceptUnknown");
+                findings.undecided(
+                        log.topic, subject, seen + "; that record has expired", consume + ", or use acceptUnknown");
             } else if (log.target.isCompleteFrom(0) && !skipped.stream().allMatch(log::isCopied)) {
                 findings.wrong(subject, seen, consume + ", or mirror them: the copy lacks some");
             } else {
@@ -189,7 +190,8 @@ final class CommitRule {
 
         private void unknown(String why) {
             boolean undated = Stream.concat(next.stream(), resumed.stream()).anyMatch(record -> !record.hasTimestamp());
-            findings.unread(
+            findings.undecided(
+                    log.topic,
                     subject,
                     why
                             + (undated ? "; a record to compare has no timestamp" : "")

@@ -2,10 +2,11 @@
 package io.quorate.backup.cutover;
 
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.cutover.CutoverSettings.Scope;
 import io.quorate.internal.Durations;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,7 +114,7 @@ public final class CutoverCheck {
     /** Builds a {@link CutoverCheck}. Not thread-safe. */
     public static final class Builder {
         private final TopicMapping mapping;
-        private final Map<CutoverRule, String> accepted = new EnumMap<>(CutoverRule.class);
+        private final Map<Scope, String> accepted = new HashMap<>();
         private Predicate<String> topics = DEFAULT_TOPICS;
         private Function<String, Optional<Duration>> history = name -> Optional.empty();
         private Predicate<String> groups = groupId -> true;
@@ -249,10 +250,32 @@ public final class CutoverCheck {
          * @throws IllegalArgumentException if there is no reason
          */
         public Builder acceptUnknown(CutoverRule rule, String reason) {
-            if (reason.isBlank()) {
-                throw new IllegalArgumentException("acceptUnknown(" + rule + ") requires a reason");
+            return accept(new Scope(Objects.requireNonNull(rule, "rule"), Optional.empty()), reason);
+        }
+
+        /**
+         * Allows the cutover even if the sampled records of one topic do not decide the given rule. Other topics, logs that could not be
+         * read, and observed violations still block it. Call this once for each topic.
+         *
+         * @param rule {@link CutoverRule#DRAINED} or {@link CutoverRule#COMMITS_NOT_AHEAD}, the rules that compare records
+         * @param topic the topic's name at the source
+         * @param reason why that is acceptable; the report prints it
+         * @return this builder
+         * @throws IllegalArgumentException if it is another rule, or there is no reason
+         */
+        public Builder acceptUnknown(CutoverRule rule, String topic, String reason) {
+            if (rule != CutoverRule.DRAINED && rule != CutoverRule.COMMITS_NOT_AHEAD) {
+                throw new IllegalArgumentException(
+                        rule + " cannot be accepted for one topic: use acceptUnknown(rule, reason)");
             }
-            accepted.put(rule, reason);
+            return accept(new Scope(rule, Optional.of(topic)), reason);
+        }
+
+        private Builder accept(Scope scope, String reason) {
+            if (reason.isBlank()) {
+                throw new IllegalArgumentException("acceptUnknown(" + scope.rule() + ") requires a reason");
+            }
+            accepted.put(scope, reason);
             return this;
         }
 

@@ -24,7 +24,7 @@ public record CutoverReport(
 
     /**
      * {@return whether clients can cut over} Every rule must pass, unless the rule could not be verified and you accepted that with
-     * {@link CutoverCheck.Builder#acceptUnknown}.
+     * {@link CutoverCheck.Builder#acceptUnknown(CutoverRule, String) acceptUnknown}.
      */
     public boolean isGreen() {
         return items.stream().allMatch(CutoverItem::isGreen);

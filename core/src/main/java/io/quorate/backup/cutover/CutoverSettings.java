@@ -20,4 +20,7 @@ record CutoverSettings(
         Duration stableFor,
         Duration repeatBudget,
         Duration rollbackAge,
-        Map<CutoverRule, String> accepted) {}
+        Map<Scope, String> accepted) {
+    /** What is accepted as unknown: a rule for one topic, or else the whole rule. */
+    record Scope(CutoverRule rule, Optional<String> topic) {}
+}

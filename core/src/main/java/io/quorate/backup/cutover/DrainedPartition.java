@@ -54,18 +54,21 @@ final class DrainedPartition {
                     "If the topic has transactions, list it in transactionalTopics. Otherwise records were lost. "
                             + MIRROR_AGAIN);
         } else if (!suspected.isEmpty()) {
-            findings.unread(
-                    partition.toString(),
+            undecided(
                     "the copy has probably lost unexpired records, such as "
                             + suspected.get(0).describe() + " at the source: " + starts(),
                     MirroredLog.READ_MORE);
+        } else if (log.mirrorSkippedRecords()) {
+            undecided(
+                    "the mirror has skipped records, which is harmless only if they were aborted or their keys have newer values: "
+                            + starts(),
+                    "Delete the copy and mirror only this topic again under a new source alias, or compare the records yourself and use acceptUnknown");
         } else if (!startsEarlyEnough()) {
-            findings.unread(
-                    partition.toString(),
+            undecided(
                     "the samples do not show that the copy has all unexpired records: " + starts(),
                     MirroredLog.READ_MORE);
         }
-        return log.countable && log.target.length() >= log.source.length();
+        return log.countable && isLongEnough();
     }
 
     private boolean isComplete() {
@@ -111,8 +114,7 @@ final class DrainedPartition {
                 ? !log.restamped || log.source.all().size() >= log.target.all().size()
                 : log.countable && !log.restamped;
         if (!log.isUnique(last) && !counted && source.end() != target.end()) {
-            findings.unread(
-                    partition.toString(),
+            undecided(
                     "its last record equals earlier ones, so it does not show that the mirror has caught up",
                     "Check that MirrorMaker has no lag, then use acceptUnknown");
         }
@@ -160,8 +162,7 @@ final class DrainedPartition {
                 && lost.get(lost.size() - 1).offset() < copiedFrom
                 && Stream.of("retention.bytes", "retention.ms")
                         .allMatch(key -> cutover.sourceConfig(topic, key).equals(cutover.targetConfig(topic, key)))) {
-            findings.unread(
-                    partition.toString(),
+            undecided(
                     seen + "; either they exceed retention.bytes at the source too, or the copy takes more space",
                     "If you can do without them, set requiredHistory or use acceptUnknown; otherwise raise retention.bytes at the source,"
                             + " delete the copy, and mirror only this topic again under a new source alias");
@@ -184,30 +185,49 @@ final class DrainedPartition {
                 .orElse("offset " + sample.log().start());
     }
 
+    private void undecided(String why, String remedy) {
+        findings.undecided(partition.topic(), partition.toString(), why, remedy);
+    }
+
+    /** Whether the copy reaches back to the oldest record that it needs. One proof suffices, because a mirror copies in order. */
     private boolean startsEarlyEnough() {
-        Optional<RecordStamp> needed = log.source.from(0).stream()
-                .filter(record -> !log.isExpired(record) && !log.isCompacted(record))
-                .findFirst();
-        if (needed.flatMap(log::copyOf).isPresent() || (needed.isEmpty() && log.source.isCompleteFrom(0))) {
-            return true;
-        }
-        boolean longEnough = log.target.length() >= log.source.length();
+        Optional<RecordStamp> needed =
+                log.source.from(0).stream().filter(log::isNeeded).findFirst();
+        boolean hasOldestNeededRecord = needed.flatMap(log::copyOf).isPresent();
+        boolean needsNoRecord = needed.isEmpty() && log.source.isCompleteFrom(0);
+        boolean coversSameOffsets = isLongEnough() && source.end() == target.end();
+        return hasOldestNeededRecord
+                || needsNoRecord
+                || coversSameOffsets
+                || needed.filter(log::wasCopiedThenCompacted).isPresent()
+                || firstRecordsProveStart(needed);
+    }
+
+    private boolean firstRecordsProveStart(Optional<RecordStamp> needed) {
         Optional<RecordStamp> original = log.source.next(0);
         Optional<RecordStamp> copy = log.target.next(0);
-        if (longEnough && source.end() == target.end()) {
-            return true;
-        }
         if (original.isEmpty() || copy.isEmpty()) {
-            return target.isEmpty()
-                    ? source.lastRecord().filter(log::followsOnlyExpiredRecords).isPresent()
-                    : target.start() == 0
-                            && (longEnough || cutover.source().samples().value().isEmpty());
+            return target.isEmpty() ? allRecordsExpired() : isUncutByOffsetsAlone();
         }
-        if (target.start() == 0 && (log.same(original.get(), copy.get()) || (longEnough && source.start() > 0))) {
-            return true;
-        }
-        return (needed.isEmpty() && log.followsOnlyExpiredRecords(copy.get()))
-                || ((longEnough || !log.countable)
-                        && log.precedes(copy.get(), original.get().timestamp()));
+        boolean startsWithSameRecord = target.start() == 0 && log.same(original.get(), copy.get());
+        boolean onlySourceWasCut = target.start() == 0 && source.start() > 0 && isLongEnough();
+        boolean lacksOnlyExpiredRecords = needed.isEmpty() && log.followsOnlyExpiredRecords(copy.get());
+        boolean startsWithOlderRecord = (isLongEnough() || !log.countable)
+                && log.precedes(copy.get(), original.get().timestamp());
+        return startsWithSameRecord || onlySourceWasCut || lacksOnlyExpiredRecords || startsWithOlderRecord;
+    }
+
+    private boolean allRecordsExpired() {
+        return source.lastRecord().filter(log::followsOnlyExpiredRecords).isPresent();
+    }
+
+    /** If the source was observed without samples, the copy's start offset is all the evidence there is. */
+    private boolean isUncutByOffsetsAlone() {
+        return target.start() == 0
+                && (isLongEnough() || cutover.source().samples().value().isEmpty());
+    }
+
+    private boolean isLongEnough() {
+        return log.target.length() >= log.source.length();
     }
 }

@@ -22,6 +22,10 @@ final class MirroredLog {
     /** Timestamps that go back further are taken for event times, which say nothing about a record's position. */
     private static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
+    /** A cleaner that ran after the mirror is unlikely to have removed nothing between so many records. */
+    private static final int CONVINCING_RUN = 100;
+
+    final String topic;
     final LogSample source;
     final LogSample target;
     /** The target's brokers may have replaced the timestamps. */
@@ -43,7 +47,7 @@ final class MirroredLog {
     MirroredLog(Cutover cutover, TopicPartition partition, LogSample source, LogSample target) {
         this.source = source;
         this.target = target;
-        String topic = partition.topic();
+        topic = partition.topic();
         restamped = !cutover.targetConfig(topic, "message.timestamp.type")
                 .orElse("")
                 .equals("CreateTime");
@@ -156,6 +160,63 @@ final class MirroredLog {
     /** Also true if a newer record with its key may be among those that were not read. */
     boolean mayBeCompacted(RecordStamp record) {
         return isCompacted(record) || (mayLackCopy(record) && !source.isCompleteFrom(record.offset()));
+    }
+
+    boolean isNeeded(RecordStamp record) {
+        return !isExpired(record) && !isCompacted(record);
+    }
+
+    /**
+     * Whether a record of the source's first sample was copied, and then removed by the target's cleaner. Compaction keeps offsets, so
+     * if the source's n-th record is at offset n of the copy, the mirror has written all before it. A higher offset proves nothing,
+     * because duplicates can make up for skipped records.
+     */
+    boolean wasCopiedThenCompacted(RecordStamp record) {
+        List<RecordStamp> head = source.from(0);
+        int index = head.indexOf(record);
+        List<RecordStamp> kept = target.from(0).stream()
+                .filter(copy -> copy.offset() > index && copy.offset() < head.size())
+                .toList();
+        if (!mayBeCompacted(record)
+                || target.log().start() > index
+                || kept.isEmpty()
+                || target.next(index).filter(kept.get(0)::equals).isEmpty()
+                || !kept.stream().allMatch(copy -> same(head.get((int) copy.offset()), copy))) {
+            return false;
+        }
+        // Records that the source has since removed can make up for skipped ones too, so its holes must predate the
+        // mirror.
+        int first = (int) kept.get(0).offset();
+        int last = (int) kept.get(kept.size() - 1).offset();
+        return !hasHoles(head, index, first) || (kept.size() >= CONVINCING_RUN && hasHoles(head, first, last));
+    }
+
+    private static boolean hasHoles(List<RecordStamp> run, int from, int to) {
+        return run.get(to).offset() - run.get(from).offset() > to - from;
+    }
+
+    /** Whether a compacted copy has too few offsets for the source's records, before or between those that were matched. */
+    boolean mirrorSkippedRecords() {
+        if (!compacted || restamped) {
+            return false;
+        }
+        long previous = -1;
+        int unmatched = 0;
+        for (RecordStamp record : source.all()) {
+            Optional<RecordStamp> copy = isUnique(record) ? copyOf(record) : Optional.empty();
+            if (copy.isPresent()) {
+                // Negative if the previous match is a duplicate from after a restart.
+                long room = copy.get().offset() - previous - 1;
+                if (room >= 0 && room < unmatched) {
+                    return true;
+                }
+                previous = copy.get().offset();
+                unmatched = 0;
+            } else if (isNeeded(record)) {
+                unmatched++;
+            }
+        }
+        return false;
     }
 
     private boolean mayLackCopy(RecordStamp record) {

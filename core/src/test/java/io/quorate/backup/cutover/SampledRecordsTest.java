@@ -4,6 +4,7 @@ package io.quorate.backup.cutover;
 import static io.quorate.backup.cutover.Move.ORDERS;
 import static io.quorate.cluster.Clusters.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigSet;
@@ -115,6 +116,37 @@ class SampledRecordsTest {
     }
 
     @Test
+    void whatSamplesLeaveOpenCanBeAcceptedForOneTopic() {
+        Map.of(
+                        CutoverRule.DRAINED, cut(COMPACT, 5, 20),
+                        CutoverRule.COMMITS_NOT_AHEAD,
+                                cut(Map.of("retention.ms", "" + 50 * DAY), 50, 20)
+                                        .source(side -> read(side, SIXTY_DAYS, 45, 20)))
+                .forEach((rule, move) -> {
+                    assertThat(accepted(move, rule, "other"))
+                            .startsWith("UNKNOWN")
+                            .contains("acceptUnknown(" + rule + ", \"orders\", reason)");
+                    assertThat(accepted(move, rule, "orders"))
+                            .startsWith("ACCEPTED")
+                            .contains("compared by key");
+                    assertThat(move.check(Move.builder().acceptUnknown(rule, "any"))
+                                    .item(rule)
+                                    .isGreen())
+                            .isTrue();
+                });
+    }
+
+    @Test
+    void acceptingATopicCoversNeitherALossNorAnUnreadLog() {
+        Move unread = new Move().target(side -> side.logs(new SeenLogs(Move.LONG_ENOUGH, Move.notRead())));
+
+        assertThat(accepted(cut(COMPACT, 5, 600), CutoverRule.DRAINED, "orders"))
+                .startsWith("FAIL");
+        assertThat(accepted(unread, CutoverRule.DRAINED, "orders")).startsWith("UNKNOWN");
+        assertThatIllegalArgumentException().isThrownBy(() -> accepted(unread, CutoverRule.ACLS_EQUAL, "orders"));
+    }
+
+    @Test
     void equalRecordsAreCounted() {
         List<RecordStamp> log = LongStream.range(0, 600)
                 .mapToObj(i -> new RecordStamp(i, NOW, 7))
@@ -221,6 +253,12 @@ class SampledRecordsTest {
     private static String drained(Move move, String topic, int days) {
         return move.check(Move.builder().requiredHistory(topic::equals, Duration.ofDays(days)))
                 .item(CutoverRule.DRAINED)
+                .describe();
+    }
+
+    private static String accepted(Move move, CutoverRule rule, String topic) {
+        return move.check(Move.builder().acceptUnknown(rule, topic, "compared by key"))
+                .item(rule)
                 .describe();
     }
 

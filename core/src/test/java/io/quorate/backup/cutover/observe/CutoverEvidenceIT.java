@@ -49,8 +49,11 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
  * are written to {@code core/target/cutover-evidence-it.txt}; {@code -Dquorate.seed=NUMBER} chooses other records and offsets.
  */
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CutoverEvidenceIT {
     @RegisterExtension
     static final TestClusterExtension SOURCE = TestClusterExtension.of(broker().property("log.retention.hours", "2160")
@@ -130,6 +134,7 @@ class CutoverEvidenceIT {
     }
 
     @Test
+    @Order(1) // mirrors every topic of the source
     void nothingDamagedPassesAndNothingSoundFailsAfterItsRemedy() throws IOException {
         create(source, TOPICS.keySet());
         create(source, Set.of(HEARTBEATS));
@@ -154,6 +159,25 @@ class CutoverEvidenceIT {
         assertThat(count(DEFAULT_SAMPLE + " sound")).isGreaterThanOrEqualTo(300);
         assertThat(count(DEFAULT_SAMPLE + " damaged")).isGreaterThanOrEqualTo(300);
         assertThat(count(DEFAULT_SAMPLE + " sound UNKNOWN")).isLessThanOrEqualTo(count(DEFAULT_SAMPLE + " sound") / 10);
+    }
+
+    @Test
+    void aLongCompactedCopyIsDrainedOnlyIfItHasEveryValue() {
+        CompactedTables tables = new CompactedTables(source, target, random);
+        tables.write();
+        String file = properties()
+                .aliases("tables", "target")
+                .topics(CompactedTables.TOPICS)
+                .build()
+                .file();
+        try (MirrorMakerProcess mirror = MirrorMakerProcess.start(file + CompactedTables.SKIP_MARKED, directory)) {
+            awaitCopies(mirror, CompactedTables.ALL, CompactedTables.LAST);
+        }
+        tables.compactAndDamageCopies();
+
+        tables.assertVerdicts(
+                observe(source, CompactedTables.SAMPLE, CompactedTables.TOPICS::contains),
+                observe(target, CompactedTables.SAMPLE, CompactedTables.TOPICS::contains));
     }
 
     private void loseHistoryAndFollowTheRemedy() {
@@ -381,10 +405,15 @@ class CutoverEvidenceIT {
     }
 
     private static SeenCluster observe(TestCluster cluster, int sample) {
+        return observe(cluster, sample, topic -> true);
+    }
+
+    private static SeenCluster observe(TestCluster cluster, int sample, Predicate<String> topics) {
         try (var consumer = new KafkaConsumer<>(
                 NumberedRecords.consumerConfig(cluster), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             return CutoverObserver.builder(cluster.admin())
                     .consumer(consumer)
+                    .topics(topics)
                     .sampleSize(sample)
                     .settle(Duration.ofMillis(1))
                     .build()
