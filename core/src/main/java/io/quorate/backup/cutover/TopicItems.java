@@ -24,7 +24,10 @@ final class TopicItems {
             "MirrorMaker prefixes a name that ends in heartbeats with the source's alias:"
                     + " point its clients at that name, and check it separately with TopicMapping.prefixedWith";
 
-    /** MirrorMaker's default {@code config.properties.exclude}. It overwrites or removes every other config of a copy. */
+    /**
+     * MirrorMaker's default {@code config.properties.exclude}. It overwrites or removes a copy's other configs, except those for which the
+     * source reports a static broker value.
+     */
     private static final Pattern NOT_SYNCED = Pattern.compile(
             ".*throttled.replicas|message.timestamp.(type|difference.max.ms)|unclean.leader.election.enable|min.insync.replicas");
 
@@ -155,7 +158,7 @@ final class TopicItems {
             return "Set " + key + " on " + copy + " at the target";
         }
         String value = "=" + here.value(key).orElseThrow();
-        return "MirrorMaker removes an override from the copy, so set "
+        return "MirrorMaker may remove an override from the copy, so set "
                 + InheritedConfigs.brokerKey(key)
                         .map(name -> name + value + " on the target's brokers or ")
                         .orElse("")
