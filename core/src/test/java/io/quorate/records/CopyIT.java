@@ -24,7 +24,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -467,6 +469,31 @@ class CopyIT {
                     },
                     done -> done);
             return stored;
+        }
+    }
+
+    @Test
+    void theEndOfAReplayExcludesARecordThatArrivesDuringItsLookup() {
+        try (Quorate quorate = Quorate.connect(KAFKA.cluster().clientConfig())) {
+            quorate.topicOperations().create(new NewTopic("arriving", 1, (short) 1));
+            Admin admin = (Admin) Proxy.newProxyInstance(
+                    Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                        Object result = method.invoke(KAFKA.cluster().admin(), arguments);
+                        if (result instanceof ListOffsetsResult lookup
+                                && ((Map<?, ?>) arguments[0])
+                                        .values().stream().anyMatch(OffsetSpec.TimestampSpec.class::isInstance)) {
+                            lookup.all().get();
+                            quorate.records()
+                                    .send(List.of(new ProducerRecord<byte[], byte[]>("arriving", new byte[1])))
+                                    .throwIfFailed();
+                        }
+                        return result;
+                    });
+
+            assertThat(Quorate.using(admin).topicOperations().offsetsAt("arriving", Instant.ofEpochSecond(1)))
+                    .containsEntry(0, 0L);
+            assertThat(quorate.topicOperations().latestOffsets("arriving").get(0))
+                    .isPositive();
         }
     }
 }

@@ -338,10 +338,11 @@ public final class TopicOperations {
      * @throws TopicOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
-        SortedMap<Integer, Long> found = lookup.firstNotOlder(topic, RecordTime.millis(time));
+        // The ends come first, or a record that arrives between the two reads would count as older.
         SortedMap<Integer, Long> ends = lookup.offsets(topic, OffsetQuery.END);
+        SortedMap<Integer, Long> found = lookup.firstNotOlder(topic, RecordTime.millis(time));
         // Kafka answers -1 where no record is as young as that.
-        found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, offset) : offset);
+        found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
         return found;
     }
 
