@@ -36,6 +36,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages claims: expiring locks that prevent conflicting operations by different tools. A <em>run</em> is a reassignment, durability
@@ -54,6 +56,8 @@ import org.jspecify.annotations.Nullable;
  * copy.
  */
 public final class Claims implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
+
     private static final String SUBJECT = "claims";
 
     private final AdminCalls calls;
@@ -142,13 +146,19 @@ public final class Claims implements AutoCloseable {
             if (found.equals(CompactedTopic.COMPACT)) {
                 compacted.pin();
             }
-            Poller.every(Duration.ofMillis(100), Time.system())
+            var wait = Poller.every(Duration.ofMillis(100), Time.system())
                     .timeout(calls.callTimeout())
                     .inARow(3)
                     .until(
                             "topic " + Claim.TOPIC,
                             () -> topic().isPresent() && observe().isComplete(),
                             ready -> ready);
+            if (!wait.last() && found.equals(CompactedTopic.COMPACT)) {
+                LOG.warn(
+                        "Topic {} exists, but its claims could not be read within {}. Check that observe() is complete before you start a run.",
+                        Claim.TOPIC,
+                        Text.duration(calls.callTimeout()));
+            }
             return found;
         });
         if (!policy.equals(CompactedTopic.COMPACT)) {
