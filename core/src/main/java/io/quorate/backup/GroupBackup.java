@@ -5,6 +5,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
 import io.quorate.internal.ByPartition;
+import io.quorate.internal.GapSubjects;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,7 +73,9 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
      * offsets can be used with {@link io.quorate.group.ResetTarget#fromBackup}.
      */
     public Observed<Map<TopicPartition, CommittedOffset>> commits() {
-        return Sections.map(offsets, all -> Sections.values(all, ByPartition.ORDER, OffsetBackup::commit));
+        return Sections.map(
+                GapSubjects.withoutMarkerChecks(offsets),
+                all -> Sections.values(all, ByPartition.ORDER, OffsetBackup::commit));
     }
 
     /**

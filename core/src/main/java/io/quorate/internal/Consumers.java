@@ -18,4 +18,16 @@ public final class Consumers {
             consumer.close(atMost);
         }
     }
+
+    /** Closes a consumer without a group, also on an interrupted thread. */
+    public static void closeReader(Consumer<?, ?> consumer) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            close(consumer, Duration.ofSeconds(1));
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
 }

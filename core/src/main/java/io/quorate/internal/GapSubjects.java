@@ -8,11 +8,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /** Writes and reads the subjects of gaps that concern a topic. Backups store them, so their words must not change. */
 public final class GapSubjects {
     private static final Pattern OF_TOPIC =
             Pattern.compile("(?:.* of )?topic (\\S+)|(?!.*\\bgroup )(?:.* )?(\\S+)-\\d+");
+    private static final String MARKER_CHECK = "check for transaction markers at ";
 
     private GapSubjects() {}
 
@@ -40,6 +42,19 @@ public final class GapSubjects {
 
     public static boolean isOfReplicationFactor(Gap gap) {
         return gap.subject().startsWith(replicationFactor(""));
+    }
+
+    /** The subject that a backup has for a committed offset whose saved time may be that of a transaction marker. */
+    public static String markerCheck(TopicPartition partition, long offset) {
+        return MARKER_CHECK + offset + " of " + partition;
+    }
+
+    /** Such a gap matters only to a restore by timestamp: the offset itself is saved. */
+    public static <T> Observed<T> withoutMarkerChecks(Observed<T> offsets) {
+        var gaps = offsets.gaps().stream()
+                .filter(gap -> !gap.subject().startsWith(MARKER_CHECK))
+                .toList();
+        return offsets.value().map(value -> Observed.of(value, gaps)).orElse(offsets);
     }
 
     /** The inverse of {@link Gap#topicSubject}. */

@@ -8,6 +8,7 @@ import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.admin.RecordSource;
 import io.quorate.result.OperationFailedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +61,10 @@ import org.jspecify.annotations.Nullable;
  * producer cannot opt out of automatic topic creation.
  */
 public final class Records {
+    static {
+        RecordSource.register(Records.class, one -> new RecordSource(one.cluster.settings(), one.cluster::requireOpen));
+    }
+
     private final Cluster cluster;
 
     private Records(Cluster cluster) {

@@ -231,8 +231,10 @@ public final class ClusterExport {
         }
 
         /**
-         * Sets the time limit for looking up the record timestamps at committed offsets. Timestamps that are not found in time are listed
-         * in {@link ClusterBackup#gaps()}. Default: 1 minute.
+         * Sets the time limit for looking up the record timestamps at committed offsets, and for {@linkplain #checkWith checking} that they
+         * are not those of transaction markers. A timestamp that is not found or not checked in time is listed in
+         * {@link ClusterBackup#gaps()}, and makes the backup incomplete. An unchecked timestamp is still saved, but a restore by timestamp
+         * needs consent to move a group forward by it. Default: 1 minute.
          *
          * @param patience the time limit. Zero skips the lookups: the backup then has neither the timestamps nor the log start and end
          *     offsets that are otherwise stored with each committed offset

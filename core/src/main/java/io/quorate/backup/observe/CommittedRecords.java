@@ -70,8 +70,7 @@ final class CommittedRecords {
         var found = times.of(positions(all.values()), known(ranges));
         Map<Position, Instant> saved = new HashMap<>();
         found.forEach((position, time) -> time.orElse(Optional.empty()).ifPresent(at -> saved.put(position, at)));
-        markers.corrections(saved, known(ranges), deadline)
-                .forEach((position, at) -> found.put(position, Observed.present(Optional.of(at))));
+        found.putAll(markers.check(saved, known(ranges), deadline));
         all.replaceAll((id, group) -> with(group, ranges, found));
         return Observed.of(all, groups.gaps());
     }

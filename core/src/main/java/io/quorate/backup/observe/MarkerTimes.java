@@ -5,15 +5,18 @@ import io.quorate.backup.LogRange;
 import io.quorate.backup.observe.RecordTimes.Position;
 import io.quorate.backup.observe.RecordWindows.Window;
 import io.quorate.backup.plan.PartitionTime;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.GapSubjects;
 import io.quorate.internal.admin.LeaderCalls;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.TopicPartition;
@@ -21,19 +24,17 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Replaces saved times that may belong to a transaction marker or an aborted record. A mirror copies neither, and a marker has the broker's
  * time, which can be later than that of unread records. The time of any committed record up to the first unread one skips nothing.
- * A time that cannot be checked stays, and {@link TimeMatches} judges it during the restore.
+ * A time whose check does not finish stays, with a gap. Without READ nothing shows which topics have transactions, so their times stay
+ * without one, and only {@link TimeMatches} judges them during the restore.
  */
 record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
     /** The default of {@code producer.id.expiration.ms}: leaders know nothing of earlier transactions. */
     private static final Duration PRODUCER_EXPIRY = Duration.ofDays(1);
 
-    /** Most logs without recent transactions never had any, so they get little time. */
-    private static final Duration FOR_OLD_TIMES = Duration.ofSeconds(5);
-
     private static final List<Integer> REACHES = List.of(32, 4096);
 
-    /** Returns the times that replace saved ones. */
-    Map<Position, Instant> corrections(
+    /** Returns the times that replace saved ones, and those that remain unchecked. */
+    Map<Position, Observed<Optional<Instant>>> check(
             Map<Position, Instant> saved, Map<TopicPartition, LogRange> logs, Instant deadline) {
         Set<String> readable = windows.readable(saved.keySet().stream().map(Position::partition));
         var producers = leaders.producers(logs.keySet().stream()
@@ -52,10 +53,29 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
                 unknown.put(position, new PartitionTime(position.partition(), time));
             }
         });
-        Map<Position, Instant> corrected = correct(transactional, logs, deadline);
-        Instant soon = Collections.min(List.of(deadline, windows.time().now().plus(FOR_OLD_TIMES)));
-        corrected.putAll(correct(withoutRecord(unknown, soon), logs, deadline));
-        return corrected;
+        Set<Position> unchecked = new HashSet<>(transactional);
+        unchecked.addAll(unknown.keySet());
+        var nearest = nearestTimes(transactional, logs, deadline);
+        nearest.putAll(nearestTimes(withoutRecord(unknown, deadline, unchecked), logs, deadline));
+        String unread = windows.time().now().isBefore(deadline)
+                ? "the backup could not read the records there; check that Quorate.records() can, and back up again"
+                : "the backup ran out of time; back up closer to the cluster, or with ClusterExport.builder(admin).checkWith(quorate.records()) and a longer recordTimes";
+        Map<Position, Observed<Optional<Instant>>> times = new HashMap<>();
+        for (Position at : unchecked) {
+            String subject = GapSubjects.markerCheck(at.partition(), at.offset());
+            Optional<Instant> found = nearest.getOrDefault(at, Optional.empty());
+            Optional<Instant> kept = Optional.ofNullable(saved.get(at));
+            if (found.isPresent()) {
+                times.put(at, Observed.present(found));
+            } else if (!nearest.containsKey(at)) {
+                times.put(at, Observed.of(kept, List.of(new Gap(subject, Gap.Kind.UNREACHABLE, unread))));
+            } else if (Objects.requireNonNull(logs.get(at.partition())).end() - at.offset() > 1) {
+                // More than a last marker is unread. The log has no better time to save, so the backup stays complete.
+                String cause = "the backup found no committed record near that offset";
+                times.put(at, Observed.of(kept, List.of(new Gap(subject, Gap.Kind.UNSUPPORTED, cause))));
+            }
+        }
+        return times;
     }
 
     private static boolean isTransactional(ProducerState producer) {
@@ -63,43 +83,54 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
                 || producer.currentTransactionStartOffset().isPresent();
     }
 
-    /** The positions whose time does not lead to a committed record. */
-    private Set<Position> withoutRecord(Map<Position, PartitionTime> saved, Instant deadline) {
+    /** The positions whose time does not lead to a committed record. Removes from {@code unchecked} those whose time does. */
+    private Set<Position> withoutRecord(Map<Position, PartitionTime> saved, Instant deadline, Set<Position> unchecked) {
         var firsts = new LogOffsets(leaders).atTimes(saved.values());
         Map<Position, Window> owners = new HashMap<>();
+        Set<Position> without = new HashSet<>();
         saved.forEach((position, time) -> Objects.requireNonNull(firsts.get(time))
                 .value()
-                .filter(first -> first.offset() >= 0)
-                .ifPresent(first ->
-                        owners.put(position, new Window(time.partition(), first.offset(), first.offset() + 1))));
-        Set<Position> without = new HashSet<>();
+                .ifPresent(first -> {
+                    if (first.offset() < 0) { // its record has been deleted
+                        without.add(position);
+                    } else {
+                        owners.put(position, new Window(time.partition(), first.offset(), first.offset() + 1));
+                    }
+                }));
         windows.read(owners, deadline, (position, times) -> {
             if (times.isEmpty()) {
                 without.add(position);
+            } else {
+                unchecked.remove(position);
             }
         });
         return without;
     }
 
-    private Map<Position, Instant> correct(
+    /** Has no entry for a position that was not read, and an empty one if no committed record is near it. */
+    private Map<Position, Optional<Instant>> nearestTimes(
             Set<Position> positions, Map<TopicPartition, LogRange> logs, Instant deadline) {
-        Map<Position, Instant> corrected = new HashMap<>();
+        Map<Position, Optional<Instant>> nearest = new HashMap<>();
+        positions.forEach(at -> nearest.put(at, Optional.empty()));
         for (int reach : REACHES) {
             Map<Position, Window> open = new HashMap<>();
             for (Position at : positions) {
-                LogRange log = Objects.requireNonNull(logs.get(at.partition()));
-                long from = Math.max(log.start(), at.offset() - reach);
-                open.put(at, new Window(at.partition(), from, Math.min(log.end(), at.offset() + reach)));
+                if (nearest.remove(at, Optional.<Instant>empty())) {
+                    LogRange log = Objects.requireNonNull(logs.get(at.partition()));
+                    long from = Math.max(log.start(), at.offset() - reach);
+                    open.put(at, new Window(at.partition(), from, Math.min(log.end(), at.offset() + reach)));
+                }
             }
-            open.keySet().removeAll(corrected.keySet());
             windows.read(open, deadline, (at, times) -> {
                 long next = Objects.requireNonNullElse(times.ceilingKey(at.offset()), at.offset());
-                times.headMap(next, true).values().stream()
-                        .filter(millis -> millis >= 0)
-                        .max(Long::compare)
-                        .ifPresent(millis -> corrected.put(at, Instant.ofEpochMilli(millis)));
+                nearest.put(
+                        at,
+                        times.headMap(next, true).values().stream()
+                                .filter(millis -> millis >= 0)
+                                .max(Long::compare)
+                                .map(Instant::ofEpochMilli));
             });
         }
-        return corrected;
+        return nearest;
     }
 }

@@ -1,23 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.observe;
 
+import io.quorate.cluster.Gap;
+import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.Consumers;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.records.RecordQuery;
+import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.admin.KafkaClients;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.RecordSource;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the timestamps of committed records in short ranges of offsets. {@code records} is null without client settings. */
@@ -25,7 +37,7 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
     /** The offsets from {@code from} to before {@code end}. */
     record Window(TopicPartition partition, long from, long end) {}
 
-    /** Brokers log a denied fetch, but not this question. */
+    /** Brokers log a denied fetch, but not this question. A topic without an answer may be readable. */
     Set<String> readable(Stream<TopicPartition> partitions) {
         Set<String> topics = new HashSet<>();
         if (records != null) {
@@ -33,7 +45,9 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
                     .authorizedOperations(
                             partitions.map(TopicPartition::topic).distinct().toList())
                     .forEach((topic, reply) -> {
-                        if (reply.observed(topic).orElse(Set.of()).contains(AclOperation.READ)) {
+                        var allowed = reply.observed(topic);
+                        if (allowed.orElse(Set.of()).contains(AclOperation.READ)
+                                || allowed.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
                             topics.add(topic);
                         }
                     });
@@ -41,47 +55,57 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
         return topics;
     }
 
-    /** Passes on the timestamps of each window, by offset. Leaves out a window that cannot be read before the deadline. */
+    /**
+     * Passes on the timestamps of each window, by offset, up to the first open transaction. The action is not called for
+     * a window that cannot be read before the deadline, so callers treat a window as unchecked until then.
+     */
     <K> void read(Map<K, Window> windows, Instant deadline, BiConsumer<K, NavigableMap<Long, Long>> action) {
-        Map<String, Map<K, Window>> topics = new TreeMap<>();
-        windows.forEach(
-                (key, window) -> topics.computeIfAbsent(window.partition().topic(), any -> new HashMap<>())
-                        .put(key, window));
-        topics.forEach((topic, open) -> {
-            while (!open.isEmpty() && time.now().isBefore(deadline)) {
-                // A consumer is at one place in each partition.
-                Map<Integer, Window> layer = new HashMap<>();
-                open.values()
-                        .forEach(window -> layer.putIfAbsent(window.partition().partition(), window));
-                var found = read(topic, layer);
-                open.forEach((key, window) ->
-                        Optional.ofNullable(found.get(window)).ifPresent(times -> action.accept(key, times)));
-                open.values().removeAll(Set.copyOf(layer.values()));
+        if (records == null || windows.isEmpty() || !time.now().isBefore(deadline)) {
+            return;
+        }
+        var ends = offsets(
+                OffsetQuery.end(IsolationLevel.READ_COMMITTED),
+                windows.values().stream().map(Window::partition).collect(Collectors.toSet()));
+        Map<K, Window> stable = new HashMap<>();
+        windows.forEach((key, window) -> Optional.ofNullable(ends.get(window.partition()))
+                .ifPresent(end ->
+                        stable.put(key, new Window(window.partition(), window.from(), Math.min(window.end(), end)))));
+        RecordSource source = RecordSource.of(records);
+        consumer(source.settings()).ifPresent(consumer -> {
+            try {
+                var scan = new WindowScan<>(consumer, stable, action);
+                long patience = ClientSettings.patience(calls.callTimeout()).toNanos();
+                long advanced = Time.system().nanos();
+                while (scan.isReading()
+                        && time.now().isBefore(deadline)
+                        && Time.system().nanos() - advanced < patience) {
+                    source.requireOpen().run();
+                    if (scan.poll(partitions -> offsets(OffsetQuery.START, partitions))) {
+                        advanced = Time.system().nanos();
+                    }
+                }
+            } catch (InterruptException e) {
+                throw new OperationInterruptedException("records at committed offsets");
+            } finally {
+                Consumers.closeReader(consumer);
             }
         });
     }
 
-    private Map<Window, NavigableMap<Long, Long>> read(String topic, Map<Integer, Window> layer) {
-        Map<Integer, Long> starts = new HashMap<>();
-        Map<Integer, Long> ends = new HashMap<>();
-        Map<Window, NavigableMap<Long, Long>> found = new HashMap<>();
-        layer.forEach((number, window) -> {
-            starts.put(number, window.from());
-            ends.put(number, window.end());
-            found.put(window, new TreeMap<>());
-        });
-        var query = RecordQuery.bytes(topic)
-                .partitions(layer.keySet())
-                .fromOffsets(starts)
-                .untilOffsets(ends);
+    private Map<TopicPartition, Long> offsets(OffsetQuery query, Set<TopicPartition> partitions) {
+        return calls.leaders(List.of())
+                .offsets(query, partitions)
+                .observed(TopicPartition::toString)
+                .orElse(Map.of());
+    }
+
+    private Optional<Consumer<byte[], byte[]>> consumer(ClientSettings settings) {
+        var own = settings.forConsumer(calls.callTimeout(), IsolationLevel.READ_COMMITTED, Duration.ofMillis(20));
+        own.putIfAbsent("max.partition.fetch.bytes", 256 << 10); // windows are short, and more of them fit a response
         try {
-            var result = Objects.requireNonNull(records)
-                    .forEach(query.allowPartial(), one -> Objects.requireNonNull(found.get(layer.get(one.partition())))
-                            .put(one.offset(), one.timestamp()));
-            found.values().removeIf(times -> times.isEmpty() && !result.gaps().isEmpty());
-            return found;
-        } catch (IllegalArgumentException e) { // settings that only a consumer refuses
-            return Map.of();
+            return Optional.of(KafkaClients.consumer("records", own, new ByteArrayDeserializer()));
+        } catch (KafkaException e) { // settings that only a consumer refuses
+            return Optional.empty();
         }
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
+import io.quorate.internal.GapSubjects;
 import io.quorate.internal.UnknownGroups;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -41,6 +42,7 @@ final class OffsetRules {
     private final RestoreOptions options;
     private final boolean sameCluster;
     private final TopicRestoreRules topics;
+    private final Map<String, Gap> savedGaps = new HashMap<>();
 
     OffsetRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         this.backup = backup;
@@ -48,6 +50,7 @@ final class OffsetRules {
         this.options = options;
         this.sameCluster = IdentityRules.isSameCluster(backup, target);
         this.topics = new TopicRestoreRules(backup, target, options);
+        backup.gaps().forEach(gap -> savedGaps.put(gap.subject(), gap));
     }
 
     void decide(Steps steps) {
@@ -69,10 +72,11 @@ final class OffsetRules {
                                     + " in the backup",
                             "delete it (GroupChanges) if it is not needed, and plan again");
                 } else if (there != null || steps.isAbsent(item, ofItsType)) {
-                    steps.saved(SECTION, group.offsets()).ifPresent(offsets -> {
-                        group(id, offsets, Optional.ofNullable(there), steps);
-                        withoutCommit(id, group, Optional.ofNullable(there), steps);
-                    });
+                    steps.saved(SECTION, GapSubjects.withoutMarkerChecks(group.offsets()))
+                            .ifPresent(offsets -> {
+                                group(id, offsets, Optional.ofNullable(there), steps);
+                                withoutCommit(id, group, Optional.ofNullable(there), steps);
+                            });
                 }
             });
             seen.keySet().stream()
@@ -319,10 +323,12 @@ final class OffsetRules {
                     ? new Doubted(wanted, reason, forward ? SKIPPING : List.of())
                     : notFound.apply(reason, Reasons.concat(Steps.consent(item, SKIPPING), "; or " + remedy));
         }
-        if (found.isComplete() || offset <= range.start()) {
+        Gap unchecked =
+                savedGaps.get(GapSubjects.markerCheck(partition, saved.commit().offset()));
+        if ((found.isComplete() && unchecked == null) || offset <= range.start()) {
             return wanted;
         }
-        Gap sign = found.gaps().get(0);
+        Gap sign = unchecked != null ? unchecked : found.gaps().get(0);
         String doubt = "if the saved time is that of a transaction marker, offset " + offset + " may skip records: "
                 + sign.cause();
         if (!forward || sign.kind() == Gap.Kind.VANISHED) {
@@ -333,7 +339,9 @@ final class OffsetRules {
                 : new Not(
                         doubt,
                         Reasons.concat(
-                                "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or "
+                                (unchecked != null
+                                                ? ""
+                                                : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ")
                                         + RESET + "; or, to risk the skip, ",
                                 Steps.consent(item, SKIPPING)));
     }

@@ -5,24 +5,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreSection;
+import io.quorate.cluster.Gap;
 import io.quorate.observe.Live;
+import io.quorate.records.Records;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.fault.Fault;
+import io.quorate.testkit.fault.Faults;
+import io.quorate.testkit.fault.Peers;
+import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.security.Security;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -42,9 +57,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Each test replaces a topic by a copy of its committed records, as a mirror makes it. Group TOPIC-N has read N records. */
-@Tag("full")
 class RestoreByTimeIT {
     private static final int RECORDS = 60;
     private static final List<Integer> READ = List.of(0, 5, 20, 33, 40, RECORDS);
@@ -59,6 +74,7 @@ class RestoreByTimeIT {
     static void start() {
         cluster = TestCluster.builder()
                 .nodes(1)
+                .links()
                 .security(Security.saslScram().withAuthorizer())
                 .property("log.cleaner.backoff.ms", "100")
                 .start();
@@ -84,6 +100,7 @@ class RestoreByTimeIT {
     }
 
     @Test
+    @Tag("full")
     void transactionalRecordsOutOfOrderNeedNoConsent() {
         fill("joined", true, n -> past + (n == 3 ? 1000 : n * 37L % 61));
         ClusterBackup backup = quorate.backup();
@@ -94,6 +111,7 @@ class RestoreByTimeIT {
     }
 
     @Test
+    @Tag("full")
     void aBackupWithoutReadIsCompleteAndItsMarkerTimesNeedConsent() {
         Map<String, Object> inspector = cluster.principal("inspector");
         for (ResourceType type : List.of(ResourceType.CLUSTER, ResourceType.TOPIC, ResourceType.GROUP)) {
@@ -135,6 +153,7 @@ class RestoreByTimeIT {
     }
 
     @Test
+    @Tag("full")
     void countsRevealAMarkerWhoseTimeARecordHasByChance() {
         fill("busy", true, n -> past + n);
         ClusterBackup backup = Quorate.using(live.admin()).backup();
@@ -152,6 +171,7 @@ class RestoreByTimeIT {
     }
 
     @Test
+    @Tag("full")
     void compactionNeedsNoConsent() {
         fill("table", false, n -> past + n);
         ClusterBackup backup = quorate.backup();
@@ -168,6 +188,7 @@ class RestoreByTimeIT {
     }
 
     @Test
+    @Tag("full")
     void logAppendTimeNeedsNoConsent() {
         live.topic("stamped", List.of(List.of(1)), Map.of("message.timestamp.type", "LogAppendTime"));
         write("stamped", true, n -> past);
@@ -177,6 +198,171 @@ class RestoreByTimeIT {
         var lagging = options("stamped").only(Set.of(), Set.of("stamped-20", "stamped-40"));
         assertThat(restore(backup, lagging).describe()).doesNotContain("marker");
         List.of(20, 40).forEach(n -> assertThat(committed("stamped", n)).isBetween(0L, (long) n));
+    }
+
+    @Test
+    @Tag("full")
+    void timesThatTheLimitLeftUncheckedAreNamedAndNeedConsent(@TempDir Path dir) {
+        fill("late", true, n -> past + n);
+        // The time is over as soon as the backup has begun to read records.
+        AtomicBoolean reading = new AtomicBoolean();
+        Records reader = Records.using(live.admin(), cluster.clientConfig(), Live.CALL, () -> {
+            reading.set(true);
+            return false;
+        });
+        Time clock = new Time() {
+            @Override
+            public Instant now() {
+                return Time.system().now().plusSeconds(reading.get() ? 60 : 0);
+            }
+
+            @Override
+            public long nanos() {
+                return Time.system().nanos();
+            }
+
+            @Override
+            public void sleep(Duration duration) throws InterruptedException {
+                Time.system().sleep(duration);
+            }
+        };
+        var export = ClusterExport.builder(live.admin()).checkWith(reader).time(clock);
+        distant(export.build()::observe).writeTo(dir.resolve("late.json"));
+        ClusterBackup backup = ClusterBackup.readFrom(dir.resolve("late.json"));
+        assertThat(backup.isComplete()).isFalse();
+        assertThat(backup.gaps())
+                .anySatisfy(gap -> assertThat(gap.describe()).contains("at 5 of late-0", "recordTimes"));
+        reading.set(false);
+        assertThat(export.recordTimes(Duration.ofMinutes(3)).build().observe().isComplete())
+                .isTrue();
+
+        var one = options("late").only(Set.of(), Set.of("late-5"));
+        commit("late", 5, 1);
+        assertThat(restore(backup, one).describe()).doesNotContain("marker");
+        assertThat(committed("late", 5)).isEqualTo(5);
+
+        replace("late", Map.of());
+        assertThat(quorate.restore()
+                        .apply(quorate.restore().plan(backup, one.build()))
+                        .describe())
+                .contains("ran out of time", "Risk.DATA_LOSS");
+        assertThat(committed("late", 5)).isEqualTo(-1);
+        assertThat(restore(backup, one.consent("group late-5 in late-0", Risk.DATA_LOSS))
+                        .describe())
+                .contains("may skip records");
+        assertThat(committed("late", 5)).isEqualTo(5);
+    }
+
+    /** The copies of even topics have a record with the marker's time, so that only the backup can prevent a skip. */
+    @Test
+    @Tag("full")
+    void aDistantBackupOfManyTopicsRestoresEveryOffset() {
+        var logs = IntStream.range(0, 60)
+                .mapToObj(n -> new TopicPartition("far" + n, 0))
+                .toList();
+        var topics = logs.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        var groups = List.of(21, 25, 30, 35, 39);
+        create(topics);
+        try (var job = producer(Map.of("transactional.id", "far", "max.in.flight.requests.per.connection", 1))) {
+            job.initTransactions();
+            for (int from : List.of(0, 20)) {
+                job.beginTransaction();
+                send(job, logs, from, from + 20);
+                job.commitTransaction();
+            }
+        }
+        groups.forEach(n -> Live.get(live.admin()
+                .alterConsumerGroupOffsets(
+                        "far-" + n,
+                        logs.stream().collect(Collectors.toMap(log -> log, log -> new OffsetAndMetadata(n + 1L))))
+                .all()));
+        var markers = Live.get(live.admin()
+                .listOffsets(logs.stream()
+                        .collect(Collectors.toMap(log -> log, log -> OffsetSpec.forTimestamp(past + 1000))))
+                .all());
+
+        ClusterBackup backup = distant(quorate::backup);
+
+        assertThat(backup.isComplete()).as("%s", backup.gaps()).isTrue();
+        Live.get(live.admin().deleteTopics(topics).all());
+        groups.forEach(n -> Live.until(() -> commits("far-" + n), Map::isEmpty));
+        create(topics);
+        try (var mirror = producer(Map.of("max.in.flight.requests.per.connection", 1))) {
+            send(mirror, logs, 0, 40);
+            IntStream.range(0, logs.size() * 30)
+                    .mapToObj(n -> {
+                        TopicPartition log = logs.get(n % logs.size());
+                        long time = Objects.requireNonNull(markers.get(log)).timestamp() + n % 2;
+                        return mirror.send(new ProducerRecord<>(log.topic(), 0, time, "later", ""));
+                    })
+                    .toList()
+                    .forEach(Live::get);
+        }
+        assertThat(restore(backup, options("far0").only(topics, Set.of())).describe())
+                .doesNotContain("marker");
+        groups.forEach(n -> assertThat(commits("far-" + n).values())
+                .hasSameSizeAs(logs)
+                .extracting(OffsetAndMetadata::offset)
+                .containsOnly((long) n));
+        Live.get(live.admin().deleteTopics(topics).all());
+        groups.forEach(n -> Live.until(() -> commits("far-" + n), Map::isEmpty));
+    }
+
+    @Test
+    @Tag("full")
+    void openTransactionsAndOldRecordsLeaveABackupComplete() {
+        fill("old", false, n -> past - Duration.ofDays(2).toMillis() + n);
+        fill("purged", false, n -> past - Duration.ofDays(2).toMillis() + n);
+        Live.get(live.admin()
+                .deleteRecords(Map.of(new TopicPartition("purged", 0), RecordsToDelete.beforeOffset(RECORDS)))
+                .all());
+        fill("open", true, n -> past + n);
+        create(Set.of("pending"));
+        try (var job = producer(Map.of("transactional.id", "open"))) {
+            job.initTransactions();
+            job.beginTransaction();
+            send(job, List.of(new TopicPartition("open", 0), new TopicPartition("pending", 0)), 0, 3);
+            commit("pending", 0, 0);
+
+            ClusterBackup backup = quorate.backup();
+
+            assertThat(backup.isComplete()).as("%s", backup.gaps()).isTrue();
+            assertThat(backup.gaps())
+                    .extracting(Gap::subject)
+                    .containsExactly("check for transaction markers at 0 of pending-0");
+            job.commitTransaction();
+        }
+    }
+
+    private static ClusterBackup distant(Supplier<ClusterBackup> backup) {
+        Fault distance =
+                Faults.on(cluster).links(Target.node(1)).with(Peers.CLIENTS).slow(Duration.ofMillis(50));
+        try {
+            return backup.get();
+        } finally {
+            distance.undo();
+        }
+    }
+
+    private static void create(Set<String> topics) {
+        Live.get(live.admin()
+                .createTopics(topics.stream()
+                        .map(name -> new NewTopic(name, 1, (short) 1))
+                        .toList())
+                .all());
+        live.await(Live.settled(topics.toArray(String[]::new)));
+    }
+
+    private void send(KafkaProducer<String, String> producer, List<TopicPartition> logs, int from, int end) {
+        logs.stream()
+                .flatMap(log -> IntStream.range(from, end)
+                        .mapToObj(n -> producer.send(new ProducerRecord<>(log.topic(), 0, past + n, "", ""))))
+                .toList()
+                .forEach(Live::get);
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> commits(String group) {
+        return Live.get(live.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
     }
 
     private static RestoreOptions.Builder options(String topic) {
@@ -245,10 +431,7 @@ class RestoreByTimeIT {
     }
 
     private static long committed(String topic, int group) {
-        var commit = Live.get(live.admin()
-                        .listConsumerGroupOffsets(topic + "-" + group)
-                        .partitionsToOffsetAndMetadata())
-                .get(new TopicPartition(topic, 0));
+        var commit = commits(topic + "-" + group).get(new TopicPartition(topic, 0));
         return commit == null ? -1 : commit.offset();
     }
 

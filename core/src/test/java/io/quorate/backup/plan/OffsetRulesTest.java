@@ -174,6 +174,36 @@ class OffsetRulesTest {
         assertThat(plan(accepted).writes()).isEmpty();
     }
 
+    @Test
+    void aTimeThatTheBackupLeftUncheckedNeedsConsentOnlyToMoveForward() {
+        source.billed(6);
+        target.billed(2);
+        GroupBackup saved =
+                Objects.requireNonNull(source.backup().groups().orElseThrow().get("billing"));
+        Gap stored = new Gap("check for transaction markers at 6 of orders-0", Gap.Kind.UNREACHABLE, "too late");
+        var group = new GroupBackup(
+                saved.typeName(), saved.phase(), Observed.of(saved.offsets().orElseThrow(), List.of(stored)));
+        ClusterBackup backup = source.backup().toBuilder()
+                .groups(Observed.present(Map.of("billing", group)))
+                .build();
+        RestoreOptions.Builder byTime =
+                RestoreOptions.builder().only(Set.of("orders"), Set.of()).offsets(OffsetRestore.BY_TIMESTAMP);
+        RestoreOptions plain = byTime.build();
+
+        assertThat(group.commits()).isEqualTo(saved.commits());
+        assertThat(refusals(RestorePlanner.plan(backup, target.target(backup), plain)))
+                .singleElement()
+                .asString()
+                .contains("too late", "DATA_LOSS");
+        RestoreOptions accepted =
+                byTime.consent("group billing in orders-0", Risk.DATA_LOSS).build();
+        assertThat(RestorePlanner.plan(backup, target.target(backup), accepted).steps())
+                .isEqualTo(plan(plain).steps());
+        target.standing(GroupPhase.EMPTY, 7);
+        assertThat(refusals(RestorePlanner.plan(backup, target.target(backup), plain)))
+                .isEmpty();
+    }
+
     private RestorePlan doubted(RestoreOptions options) {
         RestoreTarget seen = target.target(source.backup());
         var times = new HashMap<>(seen.byTime());
