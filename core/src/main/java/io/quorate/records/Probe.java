@@ -2,6 +2,7 @@
 package io.quorate.records;
 
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.Consumers;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -92,6 +93,6 @@ final class Probe implements AutoCloseable {
 
     @Override
     public void close() {
-        Scan.close(consumer);
+        Consumers.closeReader(consumer);
     }
 }

@@ -361,18 +361,6 @@ final class Scan implements AutoCloseable {
 
     @Override
     public void close() {
-        close(consumer);
-    }
-
-    static void close(Consumer<?, ?> consumer) {
-        // An interrupted thread could not close the consumer.
-        boolean interrupted = Thread.interrupted();
-        try {
-            Consumers.close(consumer, Duration.ofSeconds(1));
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        Consumers.closeReader(consumer);
     }
 }
