@@ -66,7 +66,8 @@ public interface OperationResult {
         List<String> texts = results.stream().map(OperationResult::describe).toList();
         return new Summary(
                 results.stream().allMatch(OperationResult::isSuccess),
-                results.isEmpty() ? "No changes." : Reasons.join("\n", texts));
+                results.isEmpty() ? "No changes." : Reasons.join("\n", texts),
+                List.copyOf(results));
     }
 
     /**
@@ -79,6 +80,6 @@ public interface OperationResult {
         List<String> texts = failures.stream()
                 .map(gap -> Reasons.concat("Not done: ", gap.subject(), ": ", gap.cause()))
                 .toList();
-        return new Summary(failures.isEmpty(), failures.isEmpty() ? "Done." : Reasons.join("\n", texts));
+        return new Summary(failures.isEmpty(), failures.isEmpty() ? "Done." : Reasons.join("\n", texts), List.of());
     }
 }
