@@ -104,13 +104,13 @@ class CopyRecipesIT {
                     new HashMap<Integer, Long>());
 
             sendAged(50, 60, 20, 70, 1);
-            assertThat(guide.run(recipe, variables, directory)).isEmpty();
+            assertThat(guide.run(recipe, variables, directory)).startsWith("From {0=0, 1=0}: Copied 2 records");
             assertThat(keys("ship")).containsExactly("50", "60");
 
             sendAged(90);
             assertThat(guide.run(recipe.replace("now()", "now().plusSeconds(3600)"), variables, directory))
-                    .isEmpty();
-            assertThat(guide.run(recipe, variables, directory)).isEmpty(); // the clock is set back
+                    .contains("Copied 4 records");
+            assertThat(guide.run(recipe, variables, directory)).contains("Copied 0 records"); // the clock is set back
             assertThat(keys("ship")).containsExactly("50", "60", "20", "70", "1", "90");
         }
     }

@@ -113,7 +113,7 @@ final class Controllers {
 
     /** Whether controllers are missing, and no majority is left if one more stops. */
     boolean isAtRisk() {
-        int missing = notFollowing().size();
+        int missing = notCaughtUp(new RequiredReads(context).quorum()).size();
         return missing > 0 && ids().size() - missing - 1 <= ids().size() / 2;
     }
 
@@ -203,12 +203,17 @@ final class Controllers {
     private List<String> notFollowing() {
         Observed<MetadataQuorum> observed = context.gateway().observe().quorum();
         List<String> missing = new ArrayList<>(noLeader(observed));
-        observed.value().ifPresent(quorum -> ids().stream()
+        observed.value().ifPresent(quorum -> notCaughtUp(quorum)
+                .forEach(node -> missing.add("controller " + node + " has not caught up")));
+        return missing;
+    }
+
+    private List<Integer> notCaughtUp(MetadataQuorum quorum) {
+        return ids().stream()
                 .filter(node -> quorum.replica(node)
                         .filter(voter -> quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE))
                         .isEmpty())
-                .forEach(node -> missing.add("controller " + node + " has not caught up")));
-        return missing;
+                .toList();
     }
 
     private static List<String> noLeader(Observed<MetadataQuorum> quorum) {

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.migration.ZooKeeperComparison.Difference;
+import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -12,6 +15,7 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Brings ZooKeeper up to date for a rollback. Kafka 3.9 drops a change that it fails to write, and the next change advances the offset in
@@ -28,11 +32,14 @@ record ZooKeeperSync(
 
     /** Also proves that the migration is not finalized, whatever flag the controllers have. */
     void beforeBrokersReturn() {
-        List<String> subscriptions = context.gateway().metricsSubscriptions();
+        List<String> subscriptions =
+                new RequiredReads(context).read("the client metrics subscriptions", this::subscriptions);
         if (!subscriptions.isEmpty()) {
-            MigrationChecks.refuse(List.of(
-                    "ZooKeeper cannot store client metrics subscriptions, and Kafka's sync fails on them. Delete "
-                            + Text.and(subscriptions) + " with kafka-client-metrics.sh, then repeat the call"));
+            MigrationChecks.refuse(
+                    List.of(
+                            "ZooKeeper cannot store client metrics subscriptions, and Kafka's sync fails on them. Delete "
+                                    + Text.and(subscriptions)
+                                    + " by removing every key of Configs.clientMetrics(name) with configs(), then repeat the call"));
         }
         // KRaft brokers cannot be rolled back without the quorum, so a weakened one is not put at risk without a
         // reason.
@@ -45,6 +52,17 @@ record ZooKeeperSync(
                                     + " brokers may use outdated configs, ACLs, quotas and SCRAM users: only topics and their retention were compared.");
         } else {
             perform();
+        }
+    }
+
+    /** None if they are denied or unsupported, because a rollback must work without them. A timeout proves nothing. */
+    private Observed<List<String>> subscriptions() {
+        try {
+            return Observed.present(context.gateway().metricsSubscriptions());
+        } catch (KafkaException e) {
+            return AdminErrors.isTransient(e)
+                    ? Observed.unavailable(AdminErrors.gap("client metrics subscriptions", e))
+                    : Observed.present(List.of());
         }
     }
 

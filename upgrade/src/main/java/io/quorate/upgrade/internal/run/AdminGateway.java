@@ -436,10 +436,6 @@ public final class AdminGateway implements ClusterGateway {
 
     @Override
     public List<String> metricsSubscriptions() {
-        try {
-            return calls.withoutRetries().configs().metricsSubscriptions().get();
-        } catch (KafkaException e) {
-            return List.of();
-        }
+        return calls.configs().metricsSubscriptions().get();
     }
 }

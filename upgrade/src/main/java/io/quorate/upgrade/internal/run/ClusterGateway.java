@@ -167,7 +167,7 @@ public interface ClusterGateway {
         return HeldClaim.none();
     }
 
-    /** The client metrics subscriptions; none if the broker that is asked cannot list them. */
+    /** The client metrics subscriptions. Only a KRaft broker can list them. */
     default List<String> metricsSubscriptions() {
         return List.of();
     }
