@@ -4,6 +4,7 @@ package io.quorate.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.cluster.Gap;
 import io.quorate.group.ResetTarget;
 import io.quorate.health.HealthStatus;
 import io.quorate.observe.Live;
@@ -107,7 +108,7 @@ public final class DistantBenchmark {
         return List.of(
                 new Job(
                         "copy",
-                        admin -> assertThat(RawClients.copy(client, "source", "target", 1 << 18))
+                        admin -> assertThat(RawClients.copy(client, "source", "target"))
                                 .isEqualTo(RECORDS),
                         quorate -> assertThat(quorate.records()
                                         .copy(RecordQuery.bytes("source"), "target")
@@ -134,8 +135,13 @@ public final class DistantBenchmark {
 
     private static void backup(Quorate quorate) {
         var groups = quorate.backup().groups();
-        assertThat(groups.orElse(Map.of()).values()).hasSize(GROUPS).allMatch(group -> group.offsets()
-                .isComplete());
+        // Before Kafka 3.0, a backup has no record times.
+        assertThat(groups.orElse(Map.of()).values())
+                .hasSize(GROUPS)
+                .allMatch(group -> group.offsets().value().isPresent()
+                        && group.offsets().gaps().stream()
+                                .allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED
+                                        && gap.subject().startsWith("highest timestamp")));
     }
 
     private static void measure(Job job, int rounds, Map<String, Object> client, Admin admin, Quorate quorate) {

@@ -40,11 +40,11 @@ final class RawClients {
 
     /** The producer is idempotent, with five requests in flight. Returns how many records were acknowledged. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback counts
-    static long copy(Map<String, Object> client, String source, String target, int batchSize) {
+    static long copy(Map<String, Object> client, String source, String target) {
         Map<String, Object> settings = new HashMap<>(client);
         settings.putAll(Map.of(
                 "batch.size",
-                batchSize,
+                1 << 18,
                 "linger.ms",
                 20,
                 "compression.type",
