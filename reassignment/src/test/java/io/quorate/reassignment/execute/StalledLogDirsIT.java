@@ -91,12 +91,13 @@ class StalledLogDirsIT extends LiveReassignments {
                 .isTrue();
         join(admin().alterReplicaLogDirs(Map.of(REPLICA, source)).all());
         cluster().resume(2);
+        // The cancellation can also cause an earlier NullPointerException, in the thread that copies.
         assertThat(Poller.every(Duration.ofMillis(100), Time.system())
                         .timeout(Duration.ofSeconds(30))
                         .until(
                                 "the bug",
                                 () -> contentOf(cluster().node(1).logFile().toFile()),
-                                log -> log.contains("NullPointerException"))
+                                log -> log.contains("AssignmentsManager") && log.contains("NullPointerException"))
                         .last())
                 .contains("AssignmentsManager", "NullPointerException");
     }
