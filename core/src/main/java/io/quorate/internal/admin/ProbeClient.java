@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.cluster.Endpoint;
 import io.quorate.internal.admin.BootstrapCheck.Answer;
 import java.time.Duration;
 import java.util.Collection;
@@ -85,7 +86,7 @@ final class ProbeClient implements ZooKeeperProbe.Cluster {
     }
 
     private static List<String> address(Node broker) {
-        return List.of((broker.host().contains(":") ? "[" + broker.host() + "]" : broker.host()) + ":" + broker.port());
+        return List.of(Addresses.format(new Endpoint(broker.host(), broker.port())));
     }
 
     private synchronized Admin client(Node broker) {
