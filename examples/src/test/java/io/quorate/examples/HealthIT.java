@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -127,10 +128,9 @@ class HealthIT {
         if (chromium.isEmpty()) {
             return Optional.empty();
         }
-        List<String> command = List.of(
+        List<String> command = new ArrayList<>(List.of(
                 chromium.get().toString(),
                 "--headless",
-                "--no-sandbox",
                 "--disable-gpu",
                 "--disable-quic",
                 "--no-first-run",
@@ -141,7 +141,11 @@ class HealthIT {
                 "--user-data-dir=" + profile.resolve(name),
                 "--virtual-time-budget=3000",
                 "--dump-dom",
-                url);
+                url));
+        if ("root".equals(System.getProperty("user.name"))) {
+            // Chromium refuses to start as root with its sandbox.
+            command.add(1, "--no-sandbox");
+        }
         return Optional.of(new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start());
