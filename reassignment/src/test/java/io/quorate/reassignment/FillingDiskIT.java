@@ -126,10 +126,13 @@ class FillingDiskIT {
                     .property("log.flush.offset.checkpoint.interval.ms", "500")
                     .start()) {
                 KafkaBugsIT.create(cluster, "archive", List.of(1), 40);
+                KafkaBugsIT.create(cluster, "named", List.of(1), 1);
                 four.get(0).fillTo(0.8);
                 Reassignments moves = moves(cluster).throttle(FAST);
                 var plan = moves.plan(ReassignmentGoal.moveTopics(Set.of("archive"), 2));
                 String planned = plan.logDirMoves().get(0).logDir();
+                var explicit = moves.plan(
+                        ReassignmentGoal.explicitTarget(new TargetReplicas("named", 0, List.of(2), List.of(planned))));
                 new SmallDisks.Disk(Path.of(planned)).fail();
                 await(() -> cluster
                         .admin()
@@ -144,7 +147,23 @@ class FillingDiskIT {
                         .anyMatch(dir -> dir.error() != null));
 
                 try (var run = moves.start(plan)) {
-                    run.await(Duration.ofMinutes(1)).requireSuccess();
+                    var result = run.await(Duration.ofMinutes(1));
+                    result.requireSuccess();
+                    assertThat(result.describe())
+                            .contains("1 new replica is in another log dir", planned + " of broker 2");
+                }
+                try (var run = moves.start(explicit)) {
+                    var result = run.await(Duration.ofMinutes(1));
+                    assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
+                    var dirs = cluster.admin()
+                            .describeLogDirs(List.of(2))
+                            .descriptions()
+                            .get(2)
+                            .get();
+                    assertThat(dirs.keySet())
+                            .filteredOn(dir -> dirs.get(dir).replicaInfos().containsKey(new TopicPartition("named", 0)))
+                            .singleElement()
+                            .satisfies(dir -> assertThat(result.describe()).contains("The replica is in " + dir + "."));
                 }
 
                 assertThat(four.subList(1, 4))

@@ -71,8 +71,13 @@ final class LogDirAdmission {
             if (dirs.getOrDefault(move.broker(), List.of()).stream()
                     .anyMatch(dir ->
                             dir.path().equals(move.logDir()) && dir.problem().isPresent())) {
+                String actual = LogDirCancellation.current(state, move)
+                        .map(found -> " The replica is in " + found.logDir() + ".")
+                        .orElse("");
                 decision.abandoned()
-                        .put(move, move + " is impossible: that log dir has failed. Repair it, or plan again.");
+                        .put(
+                                move,
+                                move + " is impossible: that log dir has failed. Repair it, or plan again." + actual);
             } else if (givenUp.contains(move) && dirs.containsKey(move.broker()) && !futures.containsKey(move)) {
                 decision.abandoned().put(move, move + " was not started again; " + DiskLedger.REMEDY);
             } else if (dirs.containsKey(move.broker())) {

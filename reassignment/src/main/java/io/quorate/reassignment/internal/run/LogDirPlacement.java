@@ -4,6 +4,7 @@ package io.quorate.reassignment.internal.run;
 import static io.quorate.reassignment.internal.run.LogDirCancellation.current;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.LogDir;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
@@ -14,6 +15,7 @@ import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.RunControl.Look;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.plan.LogDirMove;
+import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.progress.MoveState;
 import java.util.ArrayList;
@@ -60,6 +62,9 @@ public final class LogDirPlacement {
     /** The moves without a copy at the last poll. One may have just ended, so they count as in flight until the next. */
     private final Set<LogDirMove> idle = new HashSet<>();
 
+    /** The moves of new replicas that were created in another log dir, because the planned one accepts none. */
+    private Set<LogDirMove> diverted = Set.of();
+
     private int placed;
 
     public LogDirPlacement(RunContext context) {
@@ -105,7 +110,21 @@ public final class LogDirPlacement {
     public Optional<String> summary() {
         return Optional.of(moves.size())
                 .filter(all -> all > 0)
-                .map(all -> placed + " of " + Text.count(all, "log dir move") + " confirmed as done");
+                .map(all ->
+                        placed + " of " + Text.count(all, "log dir move") + " confirmed as done" + describeDiverted());
+    }
+
+    private String describeDiverted() {
+        List<String> closed = diverted.stream()
+                .map(move -> move.logDir() + " of broker " + move.broker())
+                .distinct()
+                .sorted()
+                .toList();
+        return closed.isEmpty()
+                ? ""
+                : "; " + Text.count(diverted.size(), "new replica is", "new replicas are")
+                        + " in another log dir, because the planned one has failed or is cordoned: "
+                        + String.join(", ", closed);
     }
 
     /** Cancels the copies that are under way. Returns a sentence for each that may continue. */
@@ -163,8 +182,8 @@ public final class LogDirPlacement {
             silent.removeAll(state.logDirs().orElse(Map.of()).keySet());
             ask.removeIf(move -> current(state, move).isEmpty() && !silent.contains(move.broker()));
             // Nor does one that is in another log dir because the planned one has failed or been cordoned.
-            ask.removeIf(move -> DiskLedger.isClosed(state.logDirs().orElse(Map.of()), move.broker(), move.logDir())
-                    && isNewReplica(move));
+            diverted = diverted(ask, state);
+            ask.removeAll(diverted);
         } else {
             moves.removeAll(unassigned(ask.stream()
                     .filter(move ->
@@ -242,10 +261,22 @@ public final class LogDirPlacement {
                 .without(ClusterView.unmeasured(inFlight.stream().map(LogDirMove::broker), online, reporting));
     }
 
-    private boolean isNewReplica(LogDirMove replica) {
-        TopicPartition name = new TopicPartition(replica.topic(), replica.partition());
-        return context.plan().moves().stream()
-                .anyMatch(move -> move.partition().equals(name) && move.adding().contains(replica.broker()));
+    private Set<LogDirMove> diverted(List<LogDirMove> candidates, ClusterState state) {
+        Map<Integer, List<LogDir>> dirs = state.logDirs().orElse(Map.of());
+        List<LogDirMove> closed = candidates.stream()
+                .filter(move -> DiskLedger.isClosed(dirs, move.broker(), move.logDir())
+                        && !current(state, move).equals(Optional.of(move)))
+                .toList();
+        if (closed.isEmpty()) {
+            return Set.of();
+        }
+        Set<TopicPartitionReplica> added = new HashSet<>();
+        for (PartitionMove move : context.plan().moves()) {
+            TopicPartition name = move.partition();
+            move.adding()
+                    .forEach(broker -> added.add(new TopicPartitionReplica(name.topic(), name.partition(), broker)));
+        }
+        return closed.stream().filter(move -> added.contains(replica(move))).collect(Collectors.toSet());
     }
 
     private void request(List<LogDirMove> ask, Set<LogDirMove> running) {
