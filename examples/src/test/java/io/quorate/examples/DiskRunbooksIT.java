@@ -157,7 +157,7 @@ class DiskRunbooksIT {
         cluster.start(3);
 
         eventually(cluster).isFullyInSync().topic("orders").hasRecordCount(10);
-        awaitHealth(quorate, "Remove the old voter");
+        awaitHealth(quorate, "remove the old voter");
     }
 
     private static void useTheOtherDisk(TestCluster cluster, Quorate quorate, SmallDisks.Disk disk) throws Exception {
