@@ -23,6 +23,7 @@ import io.quorate.testkit.distribution.KafkaDistribution;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -155,15 +156,16 @@ class FillingDiskIT {
                 try (var run = moves.start(explicit)) {
                     var result = run.await(Duration.ofMinutes(1));
                     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
-                    var dirs = cluster.admin()
+                    var brokers = cluster.admin()
                             .describeLogDirs(List.of(2))
-                            .descriptions()
-                            .get(2)
+                            .allDescriptions()
                             .get();
-                    assertThat(dirs.keySet())
-                            .filteredOn(dir -> dirs.get(dir).replicaInfos().containsKey(new TopicPartition("named", 0)))
+                    assertThat(brokers.getOrDefault(2, Map.of()).entrySet())
+                            .filteredOn(
+                                    dir -> dir.getValue().replicaInfos().containsKey(new TopicPartition("named", 0)))
                             .singleElement()
-                            .satisfies(dir -> assertThat(result.describe()).contains("The replica is in " + dir + "."));
+                            .satisfies(dir ->
+                                    assertThat(result.describe()).contains("The replica is in " + dir.getKey() + "."));
                 }
 
                 assertThat(four.subList(1, 4))
