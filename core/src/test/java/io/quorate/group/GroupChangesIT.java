@@ -12,6 +12,8 @@ import io.quorate.testkit.junit.KafkaTopic;
 import io.quorate.testkit.junit.KafkaVersions;
 import io.quorate.time.Time;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -34,6 +37,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @KafkaTest(nodes = 1)
 @KafkaVersions({"4.3.1", "3.9.2"})
@@ -91,6 +95,39 @@ class GroupChangesIT {
         for (int number = 0; number < 60; number++) {
             assertThat(committed(cluster, topic + number)).containsEntry(partition, number % 2L);
         }
+    }
+
+    @Test
+    void clampedResetsAreAppliedTogetherAndUndoneFromAnExport(
+            TestCluster cluster, @KafkaTopic(partitions = 2) String topic, @TempDir Path directory) throws Exception {
+        write(cluster, topic, 10);
+        TopicPartition partition = new TopicPartition(topic, 0);
+        String behind = topic + "-behind";
+        String ahead = topic + "-ahead";
+        commit(cluster, behind, partition, 2);
+        commit(cluster, ahead, partition, 8);
+        GroupChanges groups = GroupChanges.using(cluster.admin());
+        ResetTarget current = new ResetTarget.Current();
+        Path file = Files.writeString(
+                directory.resolve("before.csv"),
+                OffsetsCsv.of(groups.planAll(Map.of(behind, current, ahead, current))));
+        assertThat(Files.readAllLines(file))
+                .containsExactlyInAnyOrder(behind + "," + topic + ",0,2", ahead + "," + topic + ",0,8");
+        List<ResetPlan> plans = Stream.of(behind, ahead)
+                .map(group -> groups.plan(ResetRequest.builder(group, new ResetTarget.Shift(5))
+                        .outOfRange(ResetRequest.OutOfRange.CLAMP)
+                        .build()))
+                .toList();
+
+        groups.applyAll(plans).requireSuccess();
+
+        assertThat(committed(cluster, behind)).containsEntry(partition, 7L);
+        assertThat(committed(cluster, ahead)).containsEntry(partition, 10L);
+
+        groups.applyAll(groups.planAll(OffsetsCsv.read(file))).requireSuccess();
+
+        assertThat(committed(cluster, behind)).containsEntry(partition, 2L);
+        assertThat(committed(cluster, ahead)).containsEntry(partition, 8L);
     }
 
     @Test
