@@ -27,7 +27,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,17 +139,7 @@ class FillingDiskIT {
                 var explicit = moves.plan(
                         ReassignmentGoal.explicitTarget(new TargetReplicas("named", 0, List.of(2), List.of(planned))));
                 new SmallDisks.Disk(Path.of(planned)).fail();
-                await(() -> cluster
-                        .admin()
-                        .describeLogDirs(List.of(2))
-                        .allDescriptions()
-                        .toCompletionStage()
-                        .toCompletableFuture()
-                        .join()
-                        .values()
-                        .stream()
-                        .flatMap(dirs -> dirs.values().stream())
-                        .anyMatch(dir -> dir.error() != null));
+                await(() -> logDirs(cluster, 2).values().stream().anyMatch(dir -> dir.error() != null));
 
                 try (var run = moves.start(plan)) {
                     var result = run.await(Duration.ofMinutes(1));
@@ -156,11 +150,7 @@ class FillingDiskIT {
                 try (var run = moves.start(explicit)) {
                     var result = run.await(Duration.ofMinutes(1));
                     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
-                    var brokers = cluster.admin()
-                            .describeLogDirs(List.of(2))
-                            .allDescriptions()
-                            .get();
-                    assertThat(brokers.getOrDefault(2, Map.of()).entrySet())
+                    assertThat(logDirs(cluster, 2).entrySet())
                             .filteredOn(
                                     dir -> dir.getValue().replicaInfos().containsKey(new TopicPartition("named", 0)))
                             .singleElement()
@@ -173,6 +163,48 @@ class FillingDiskIT {
                         .hasSize(1);
             }
         }
+    }
+
+    @Test
+    void aCopyWhosePlannedLogDirIsCordonedGoesToAnotherWithRoom() throws Exception {
+        try (SmallDisks disks = SmallDisks.create()) {
+            var three = Stream.of(1, 2, 3).map(dir -> disks.mount(2, dir, 100)).toList();
+            try (TestCluster cluster =
+                    builder(KafkaDistribution.CURRENT, 2, disks).logDirs(3).start()) {
+                KafkaBugsIT.create(cluster, "archive", List.of(1), 40);
+                three.get(0).fillTo(0.8);
+                Reassignments moves = moves(cluster).throttle(FAST);
+                var plan = moves.plan(ReassignmentGoal.moveTopics(Set.of("archive"), 2));
+                String planned = plan.logDirMoves().get(0).logDir();
+                var broker = new ConfigResource(ConfigResource.Type.BROKER, "2");
+                var cordon = new AlterConfigOp(new ConfigEntry("cordoned.log.dirs", planned), AlterConfigOp.OpType.SET);
+                cluster.admin()
+                        .incrementalAlterConfigs(Map.of(broker, List.of(cordon)))
+                        .all()
+                        .get();
+                await(() -> logDirs(cluster, 2).values().stream().anyMatch(LogDirDescription::isCordoned));
+
+                try (var run = moves.start(plan)) {
+                    var result = run.await(Duration.ofMinutes(1));
+                    result.requireSuccess();
+                    assertThat(result.describe())
+                            .contains("1 new replica is in another log dir", planned + " of broker 2");
+                }
+
+                assertThat(three.subList(1, 3))
+                        .filteredOn(disk -> disk.usage() > 0.3)
+                        .singleElement()
+                        .isNotEqualTo(new SmallDisks.Disk(Path.of(planned)));
+            }
+        }
+    }
+
+    private static Map<String, LogDirDescription> logDirs(TestCluster cluster, int broker) throws Exception {
+        return cluster.admin()
+                .describeLogDirs(List.of(broker))
+                .allDescriptions()
+                .get()
+                .getOrDefault(broker, Map.of());
     }
 
     private void awaitWaiting(TestCluster cluster, SmallDisks.Disk disk) throws Exception {
