@@ -86,6 +86,15 @@ final class Step {
         Recovery.of(world.cluster).await(Await.LIMIT);
     }
 
+    /** The documented remedy for a broker that missed the deletion of a topic. */
+    void restartBrokersWithDeletedTopics() throws Exception {
+        for (int broker : world.brokersWithDeletedTopics()) {
+            System.out.println("Restarting broker " + broker + ", which still lists a deleted topic");
+            world.deleteOrphanedDirectories();
+            restart(broker, Set.of());
+        }
+    }
+
     <T> List<T> shuffled(Collection<T> values) {
         List<T> list = new ArrayList<>(values);
         Collections.shuffle(list, random);

@@ -238,6 +238,9 @@ public final class Walk {
     private void judge(Step step, List<Attempt<?>> attempts, Events events) throws Exception {
         step.tell("settling");
         rules.everyBrokerIsWhole(step);
+        if (world.choice.zooKeeper() && events.failsANode()) {
+            step.restartBrokersWithDeletedTopics();
+        }
         world.settle();
         world.deleteOrphanedDirectories();
         for (Attempt<?> attempt : attempts) {

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -300,6 +301,31 @@ final class World implements AutoCloseable {
                         .isGreaterThanOrEqualTo(end.get() - 1);
             }
         });
+    }
+
+    /** The brokers that list more topics than the controller, because their ZooKeeper session expired before they heard of a deletion. */
+    Set<Integer> brokersWithDeletedTopics() throws Exception {
+        Set<Integer> stale = new TreeSet<>();
+        Await.until(() -> {
+            stale.clear();
+            int controller = Optional.ofNullable(
+                            admin.describeCluster().controller().get())
+                    .map(Node::id)
+                    .orElse(-1);
+            assertThat(BROKERS).contains(controller);
+            Set<String> current = BrokerMetadata.of(cluster.node(controller));
+            for (int broker : BROKERS) {
+                var node = cluster.node(broker);
+                Set<String> cached = BrokerMetadata.of(node);
+                assertThat(current).contains("broker " + broker).isSubsetOf(cached);
+                if (!cached.equals(current)
+                        && contentOf(node.logFile().toFile()).contains("Session expired.")) {
+                    stale.add(broker);
+                }
+            }
+            assertThat(BrokerMetadata.of(cluster.node(controller))).isEqualTo(current);
+        });
+        return stale;
     }
 
     /** Waits until every broker is online and in sync, and nothing moves. */
