@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -383,8 +384,8 @@ final class ControllerModel implements ModelGateway {
     }
 
     @Override
-    public Map<LogDirMove, Long> futureReplicaBytes(Set<Integer> asked) {
-        return Map.copyOf(logDirs.futures);
+    public Map<LogDirMove, ReplicaInfo> futureReplicas(Set<Integer> asked) {
+        return logDirs.futureReplicas();
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
@@ -23,6 +24,9 @@ final class LogDirModel {
     private final List<LogDirMove> moves = new ArrayList<>();
     /** The copies under way, in the order in which they were asked for. */
     final Map<LogDirMove, Long> futures = new LinkedHashMap<>();
+
+    /** The copies whose offset lag is 0. */
+    final Set<LogDirMove> caughtUp = new HashSet<>();
 
     /** Further log dirs of every broker. New replicas are not created there. */
     final List<String> spare = new ArrayList<>();
@@ -75,6 +79,13 @@ final class LogDirModel {
 
     List<LogDirMove> moves() {
         return moves;
+    }
+
+    Map<LogDirMove, ReplicaInfo> futureReplicas() {
+        Map<LogDirMove, ReplicaInfo> replicas = new HashMap<>();
+        futures.forEach(
+                (copy, bytes) -> replicas.put(copy, new ReplicaInfo(bytes, caughtUp.contains(copy) ? 0 : 1, true)));
+        return replicas;
     }
 
     void whenAsked(Runnable newEvent) {

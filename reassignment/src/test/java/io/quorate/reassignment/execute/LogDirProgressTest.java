@@ -46,6 +46,28 @@ class LogDirProgressTest {
             assertThat(seconds()).isLessThan(600);
         });
 
+        assertStalled(result);
+    }
+
+    /** The two sizes are read at different times, so their difference varies, and writes hide some of the moments without lag. */
+    @Test
+    void aCompleteCopyWithoutTheDeletedRecordsOfItsSourceIsStalledToo() {
+        ReassignmentResult result = run(DataRate.ofMegabytesPerSecond(10), () -> {
+            long size = 50_000 + seconds() * INFLOW;
+            long missing = seconds() == 6 ? 39_000 : 40_000;
+            cluster.partitions.values().forEach(partition -> partition.copied.put(1, size));
+            cluster.logDirs.futures.replaceAll((move, bytes) -> move.partition() == 0 ? size - missing : 0);
+            cluster.logDirs.caughtUp.clear();
+            if (seconds() % 10 < 3) {
+                cluster.logDirs.caughtUp.add(new LogDirMove("hot", 0, 1, "/other"));
+            }
+            assertThat(seconds()).isLessThan(600);
+        });
+
+        assertStalled(result);
+    }
+
+    private void assertStalled(ReassignmentResult result) {
         assertThat(holding())
                 .filteredOn(text -> !text.contains("KAFKA-19458"))
                 .singleElement()

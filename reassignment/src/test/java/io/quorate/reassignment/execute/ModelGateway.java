@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** What the clusters in memory have in common. */
@@ -41,7 +42,7 @@ interface ModelGateway extends ClusterGateway {
     }
 
     @Override
-    default Map<LogDirMove, Long> futureReplicaBytes(Set<Integer> brokers) {
+    default Map<LogDirMove, ReplicaInfo> futureReplicas(Set<Integer> brokers) {
         return Map.of();
     }
 

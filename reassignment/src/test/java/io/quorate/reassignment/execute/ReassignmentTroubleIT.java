@@ -227,14 +227,13 @@ class ReassignmentTroubleIT extends LiveReassignments {
         try (ReassignmentExecution run = builder().throttle(CRAWL).build().start(even)) {
             Everywhere.awaitOnce(
                     admin(),
-                    state -> gateway.futureReplicaBytes(Set.of(2)).values().stream()
-                                    .anyMatch(size -> size > 0)
+                    state -> gateway.futureReplicas(Set.of(2)).values().stream().anyMatch(copy -> copy.size() > 0)
                             ? List.of()
                             : List.of("nothing is copied: " + even.describe()));
             run.cancel();
             assertThat(run.await(LONGEST).outcome()).isEqualTo(Outcome.CANCELLED);
         }
-        assertThat(gateway.futureReplicaBytes(Set.of(2))).isEmpty();
+        assertThat(gateway.futureReplicas(Set.of(2))).isEmpty();
         assertThat(List.of(dirOf(partition, 2), dirOf(new TopicPartition("direct", 1), 2)))
                 .isEqualTo(arrivedIn);
 

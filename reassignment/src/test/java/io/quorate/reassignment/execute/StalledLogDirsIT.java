@@ -14,7 +14,6 @@ import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.TargetReplicas;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,35 +21,49 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.DescribeReplicaLogDirsResult.ReplicaLogDirInfo;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On Kafka 3.8, a cancellation just before the promotion of a copy stops all later promotions of that broker. */
 @Tag("full")
 class StalledLogDirsIT extends LiveReassignments {
-    @RegisterExtension
-    static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()
-            .version("3.8.0")
-            .node(NodeSpec.broker(1))
-            .node(NodeSpec.controller(2))
-            .logDirs(2));
-
     private static final TopicPartitionReplica REPLICA = new TopicPartitionReplica("orders", 0, 1);
+
+    @AutoClose
+    private TestCluster cluster;
+
+    @BeforeEach
+    void startCluster() {
+        cluster = TestCluster.builder()
+                .version("3.8.0")
+                .node(NodeSpec.broker(1))
+                .node(NodeSpec.controller(2))
+                .logDirs(2)
+                .start();
+    }
 
     @Override
     TestCluster cluster() {
-        return KAFKA.cluster();
+        return cluster;
     }
 
-    @Test
-    void theRunNamesTheStallAndItsRemedyWorks() throws Exception {
+    /** Deleted records stay in their segment but are not copied, so the complete copy is smaller than its source. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500})
+    void theRunNamesTheStallAndItsRemedyWorks(int deleted) throws Exception {
         var unused = create("orders 1>1", Map.of());
         try (Numbers numbers = Numbers.startWriting(cluster().clientConfig(), "orders")) {
-            numbers.awaitMore(1);
+            numbers.awaitMore(deleted + 1);
             assertThat(numbers.end()).isNotEmpty();
         }
+        join(admin().deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(deleted)))
+                .all());
         String source = replica().getCurrentReplicaLogDir();
         String target = cluster().node(1).logDirs().stream()
                 .map(Path::toString)

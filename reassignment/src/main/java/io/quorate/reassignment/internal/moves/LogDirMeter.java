@@ -56,7 +56,7 @@ public final class LogDirMeter {
                 net.computeIfAbsent(broker, any -> new TransferRate()).read(bytes, nanos));
     }
 
-    /** Forgets the lag of copies that are held back on purpose, or whose broker is offline. */
+    /** Forgets the lag of copies that have caught up, are held back on purpose, or whose broker is offline. */
     public void excuse(List<LogDirMove> moves) {
         moves.forEach(lags::remove);
     }

@@ -39,6 +39,7 @@ import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
@@ -212,18 +213,18 @@ public final class AdminGateway implements ClusterGateway {
     }
 
     @Override
-    public Map<LogDirMove, Long> futureReplicaBytes(Set<Integer> brokers) {
-        Map<LogDirMove, Long> sizes = new HashMap<>();
+    public Map<LogDirMove, ReplicaInfo> futureReplicas(Set<Integer> brokers) {
+        Map<LogDirMove, ReplicaInfo> futures = new HashMap<>();
         calls.replicas()
                 .logDirs(brokers, dirs -> dirs)
                 .all()
                 .forEach((broker, dirs) ->
                         dirs.forEach((path, dir) -> dir.replicaInfos().forEach((name, replica) -> {
                             if (replica.isFuture()) {
-                                sizes.put(new LogDirMove(name.topic(), name.partition(), broker, path), replica.size());
+                                futures.put(new LogDirMove(name.topic(), name.partition(), broker, path), replica);
                             }
                         })));
-        return sizes;
+        return futures;
     }
 
     @Override

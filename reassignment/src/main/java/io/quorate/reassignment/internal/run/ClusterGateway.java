@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -79,8 +80,8 @@ public interface ClusterGateway {
     /** Asks brokers to put replicas into certain log dirs. Returns what was refused. */
     Map<LogDirMove, KafkaException> moveLogDirs(Collection<LogDirMove> moves);
 
-    /** Returns the size of each copy that brokers are making between their log dirs. */
-    Map<LogDirMove, Long> futureReplicaBytes(Set<Integer> brokers);
+    /** Returns the size and offset lag of each copy that brokers are making between their log dirs. */
+    Map<LogDirMove, ReplicaInfo> futureReplicas(Set<Integer> brokers);
 
     /**
      * Reads {@code cordoned.log.dirs} as it is set on brokers themselves: empty where it is not. Brokers that do not know it,

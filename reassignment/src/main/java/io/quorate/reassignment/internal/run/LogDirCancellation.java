@@ -55,7 +55,7 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
         }
         mayHaveStarted(offline).forEach(move -> errors.put(move, new KafkaException("the broker is offline")));
         List<LogDirMove> back = new ArrayList<>();
-        for (LogDirMove copy : gateway.futureReplicaBytes(brokers).keySet()) {
+        for (LogDirMove copy : gateway.futureReplicas(brokers).keySet()) {
             if (moves.contains(copy)) {
                 current(state, copy)
                         .ifPresentOrElse(

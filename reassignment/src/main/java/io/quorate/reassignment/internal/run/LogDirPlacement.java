@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
@@ -158,7 +159,7 @@ public final class LogDirPlacement {
         }
         RunControl control = context.control();
         Set<LogDirMove> running = control.retryOnce(() -> context.gateway()
-                        .futureReplicaBytes(context.gateway()
+                        .futureReplicas(context.gateway()
                                 .observe(Set.of(), name -> false)
                                 .onlineBrokers()))
                 .keySet();
@@ -204,14 +205,14 @@ public final class LogDirPlacement {
         Set<Integer> brokers = ask.stream().map(LogDirMove::broker).collect(Collectors.toCollection(HashSet::new));
         Set<Integer> reporting = new HashSet<>(brokers);
         reporting.retainAll(state.logDirs().orElse(Map.of()).keySet());
-        Map<LogDirMove, Long> futures =
-                reporting.isEmpty() ? Map.of() : context.gateway().futureReplicaBytes(reporting);
+        Map<LogDirMove, ReplicaInfo> futures =
+                reporting.isEmpty() ? Map.of() : context.gateway().futureReplicas(reporting);
         idle.clear();
         pending.stream()
                 .filter(move -> reporting.contains(move.broker()))
                 .forEach(move -> (futures.containsKey(move) ? inFlight : idle).add(move));
         context.control().setCopying(isCopying());
-        LogDirAdmission.Decision decided = admission.poll(state, pending, futures);
+        LogDirAdmission.Decision decided = admission.poll(state, pending, sizes(futures));
         refused.putAll(decided.abandoned());
         stalls.poll(state.logDirs().orElse(Map.of()), futures, context.nanos());
         List<String> obstacles =
@@ -330,10 +331,11 @@ public final class LogDirPlacement {
     }
 
     /** Reports the progress. */
-    private void measure(ClusterState state, List<LogDirMove> pending, Map<LogDirMove, Long> futures) {
+    private void measure(ClusterState state, List<LogDirMove> pending, Map<LogDirMove, ReplicaInfo> futures) {
         List<LogDirMove> left =
                 pending.stream().filter(move -> !refused.containsKey(move)).toList();
-        meter.measure(left, state.logDirs().orElse(Map.of()), futures, context.nanos());
+        meter.excuse(stalls.caughtUp());
+        meter.measure(left, state.logDirs().orElse(Map.of()), sizes(futures), context.nanos());
         int flying = (int) left.stream().filter(inFlight::contains).count();
         var counts = new HashMap<>(Map.of(
                 MoveState.DONE,
@@ -348,12 +350,16 @@ public final class LogDirPlacement {
         context.reporter().advanced(meter.progress(context.now(), counts, context.nanos()));
     }
 
+    private static Map<LogDirMove, Long> sizes(Map<LogDirMove, ReplicaInfo> futures) {
+        return futures.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, copy -> copy.getValue()
+                .size()));
+    }
+
     /** The brokers are asked, too, because a killed process may have started copies. */
     private void slowDown(Set<Integer> brokers, Set<Integer> online) {
         Set<Integer> alive = brokers.stream().filter(online::contains).collect(Collectors.toSet());
         if (inFlight.stream().allMatch(move -> alive.contains(move.broker()))
-                && (alive.isEmpty()
-                        || context.gateway().futureReplicaBytes(alive).isEmpty())) {
+                && (alive.isEmpty() || context.gateway().futureReplicas(alive).isEmpty())) {
             inFlight.clear();
             context.throttle().suspend(online);
         } else {

@@ -8,21 +8,26 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finds brokers whose log dir copies have all stopped. One copy says nothing, because Kafka queues them. Not thread-safe. */
 final class LogDirStalls {
     private final Map<Integer, Long> advancedAt = new HashMap<>();
     private final Map<LogDirMove, Long> caughtUpAt = new HashMap<>();
-    private Map<LogDirMove, Long> before = Map.of();
+    private Map<LogDirMove, ReplicaInfo> before = Map.of();
 
     /** {@code futures} were read after {@code dirs}. A copy that has caught up grows with its producers, which is not progress. */
-    void poll(Map<Integer, List<LogDir>> dirs, Map<LogDirMove, Long> futures, long now) {
+    void poll(Map<Integer, List<LogDir>> dirs, Map<LogDirMove, ReplicaInfo> futures, long now) {
         caughtUpAt.values().removeIf(at -> now - at > RunControl.THROTTLE_PAUSE.toNanos());
-        futures.forEach((copy, bytes) -> {
-            long earlier = before.getOrDefault(copy, -1L);
+        futures.forEach((copy, future) -> {
+            ReplicaInfo last = before.get(copy);
+            long earlier = last == null ? -1 : last.size();
+            long bytes = future.size();
             long source = ProgressMeter.size(dirs, copy.broker(), new TopicPartition(copy.topic(), copy.partition()));
-            if (earlier >= 0 && earlier <= source && source <= bytes) {
+            // Neither sign is enough alone. Steady writes can keep the lag above 0 at each poll,
+            // and a complete copy lacks the deleted records that are still in the source's first segment.
+            if (earlier >= 0 && (future.offsetLag() == 0 || (earlier <= source && source <= bytes))) {
                 caughtUpAt.put(copy, now);
             } else if (earlier < 0 || (bytes != earlier && !caughtUpAt.containsKey(copy))) {
                 advancedAt.put(copy.broker(), now);
@@ -32,6 +37,11 @@ final class LogDirStalls {
                 .filter(copy -> !futures.containsKey(copy))
                 .forEach(ended -> advancedAt.put(ended.broker(), now));
         before = Map.copyOf(futures);
+    }
+
+    /** The copies that were complete at a recent poll, and only wait for their broker to promote them. */
+    List<LogDirMove> caughtUp() {
+        return List.copyOf(caughtUpAt.keySet());
     }
 
     /** A value that changes whenever a broker makes progress. */
