@@ -38,9 +38,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** What users do, with the calls of the guides. Each goal is read with Kafka's own clients. */
@@ -58,7 +61,7 @@ final class Operations {
     }
 
     /** An operation whose call blocks until it has ended. */
-    Operation<?> anyCall(ClusterInUse inUse) throws Exception {
+    Operation<?> anyCall(ClusterInUse inUse, boolean besideARoll) throws Exception {
         return switch (step.random.nextInt(12)) {
             case 0 -> declare();
             case 1 -> changeRetention(Duration.ofMinutes(60L + step.random.nextInt(20_000)), true);
@@ -66,7 +69,7 @@ final class Operations {
             case 3 -> expand();
             case 4 -> delete();
             case 5 -> startUp();
-            case 6 -> reset(inUse);
+            case 6 -> besideARoll ? resetForwards() : reset(inUse);
             case 7 -> backUp();
             case 8 -> restore();
             case 9, 10 -> changeDefault();
@@ -184,12 +187,7 @@ final class Operations {
     private Operation<?> reset(ClusterInUse inUse) throws Exception {
         AutoCloseable consumer = inUse.startReader(GROUP);
         Await.until(() -> assertThat(world.commits(GROUP).values()).hasSize(3).doesNotContain(0L));
-        ResetRequest request =
-                ResetRequest.builder(GROUP, new ResetTarget.Earliest()).build();
-        var operation = new Operation<>(
-                "reset " + GROUP,
-                () -> tool.quorate.groupChanges().plan(request),
-                plan -> Run.of(tool.quorate.groupChanges().apply(plan)));
+        Operation<?> operation = reset(GROUP, new ResetTarget.Earliest(), 0);
         operation.approval = () -> {
             consumer.close();
             Await.until(() -> assertThat(world.admin
@@ -199,10 +197,35 @@ final class Operations {
                             .values())
                     .allMatch(group -> group.members().isEmpty()));
         };
+        return operation;
+    }
+
+    /** A roll must not stop for this reset. It must for one that goes backwards, which {@code ResetDuringRestartIT} checks. */
+    private Operation<?> resetForwards() throws Exception {
+        String group = world.newName();
+        world.admin
+                .alterConsumerGroupOffsets(
+                        group,
+                        IntStream.range(0, 3)
+                                .boxed()
+                                .collect(Collectors.toMap(
+                                        partition -> new TopicPartition(ClusterInUse.ORDERS, partition),
+                                        any -> new OffsetAndMetadata(0))))
+                .all()
+                .get();
+        return reset(group, new ResetTarget.Offset(1), 1);
+    }
+
+    private Operation<?> reset(String group, ResetTarget target, long expected) {
+        ResetRequest request = ResetRequest.builder(group, target).build();
+        var operation = new Operation<>(
+                "reset " + group,
+                () -> tool.quorate.groupChanges().plan(request),
+                plan -> Run.of(tool.quorate.groupChanges().apply(plan)));
         operation.fromTicket = ticket -> tool.quorate.groupChanges().restorePlan(ticket);
         operation.nothingToDo = Optional.of(
                 plan -> plan.changes().stream().allMatch(change -> change.from().orElse(-1) == change.to()));
-        operation.goal = () -> assertThat(world.commits(GROUP).values()).containsExactly(0L, 0L, 0L);
+        operation.goal = () -> assertThat(world.commits(group).values()).containsExactly(expected, expected, expected);
         operation.disturbs = false;
         return operation;
     }

@@ -191,7 +191,7 @@ public final class Walk {
     private List<Attempt<?>> choose(Step step, boolean hasRun, boolean moves) throws Exception {
         Operations operations = new Operations(step, first);
         if (!hasRun) {
-            return List.of(new Attempt<>(step, first, operations.anyCall(inUse)));
+            return List.of(new Attempt<>(step, first, operations.anyCall(inUse, false)));
         }
 
         Restarts restarts = new Restarts(step, first);
@@ -203,7 +203,7 @@ public final class Walk {
 
             Operation<?> beside = moves && step.random.nextInt(6) == 0
                     ? new Restarts(step, second).anyRestart(next)
-                    : new Operations(step, second).anyCall(inUse);
+                    : new Operations(step, second).anyCall(inUse, !moves);
             attempts.add(new Attempt<>(step, second, beside));
         }
         return attempts;
