@@ -46,8 +46,9 @@ public final class Approval {
         return this;
     }
 
-    /** Adds the terms and the pending facts of another part of the same plan. */
+    /** Adds the terms, pending facts and tolerated differences of another part of the same plan. */
     public Approval and(Approval part) {
+        harmless.addAll(part.harmless);
         return terms(part.terms).onceAllowed(part.pending, part.pendingTerms);
     }
 

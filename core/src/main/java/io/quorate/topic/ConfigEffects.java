@@ -84,10 +84,15 @@ final class ConfigEffects {
 
     private void addPremise(String key, Map<String, String> values) {
         values.put(key, value(key));
-        Set<String> defaults = inherited.known(key).keySet();
-        if (!isOverride(key) && !defaults.isEmpty()) {
+        Set<String> defaults = inheritedValues(key);
+        if (!defaults.isEmpty()) {
             values.put(InheritedConfigs.defaultOf(key), String.join(" or ", defaults));
         }
+    }
+
+    /** The values that the topic inherits from the brokers whose configs were read; none if it has an override. */
+    Set<String> inheritedValues(String key) {
+        return isOverride(key) ? Set.of() : inherited.known(key).keySet();
     }
 
     private boolean isOverride(String key) {

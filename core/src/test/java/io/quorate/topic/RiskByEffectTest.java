@@ -2,13 +2,17 @@
 package io.quorate.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.access.AccessChanges;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.Rejections;
+import io.quorate.policy.PolicyChanges;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -269,6 +273,39 @@ class RiskByEffectTest {
     }
 
     @Test
+    void aTicketHoldsWhicheverBrokerDescribedTheTopic() {
+        TopicReport filed = tenDays(withDefaults(Seen.inherited(604_800_000), "604800000", "-1"));
+        TopicChanges now = plan(tenDays(withDefaults(Seen.inherited(-1), "604800000", "-1")), Risk.DATA_LOSS);
+        AccessChanges none = new AccessChanges(now.clusterId(), List.of(), List.of());
+
+        for (TopicChanges ticket : List.of(plan(filed), plan(filed, Risk.DATA_LOSS))) {
+            assertThatNoException().isThrownBy(() -> now.requireSameAs(ticket.toJson()));
+            assertThatNoException().isThrownBy(() -> new PolicyChanges(now, none)
+                    .requireSameAs(new PolicyChanges(ticket, none).toJson()));
+        }
+    }
+
+    @Test
+    void differingDefaultsExcuseNoOtherChangeToATicket() {
+        Seen mixed = withDefaults(Seen.inherited(-1), "604800000", "-1");
+        String ticket = plan(tenDays(withDefaults(Seen.inherited(604_800_000), "604800000", "-1")))
+                .toJson();
+        TopicReport defaultGone = tenDays(withDefaults(Seen.inherited(-1), "3600000", "-1"));
+        TopicReport overridden = tenDays(withDefaults(Seen.set(-1), "604800000", "-1"));
+        TopicReport otherTarget =
+                TopicValidationTest.report(mixed.state(), TopicPolicy.named("a").config("retention.ms", "86400000"));
+        for (TopicReport now : List.of(defaultGone, overridden, otherTarget)) {
+            assertThatThrownBy(() -> plan(now, Risk.DATA_LOSS).requireSameAs(ticket))
+                    .hasMessageContaining("approved 604800000 -> 864000000, now -1 -> ");
+        }
+
+        String harmless = plan(tenDays(withDefaults(Seen.inherited(604_800_000), "604800000", "604800000")))
+                .toJson();
+        assertThatThrownBy(() -> plan(tenDays(mixed), Risk.DATA_LOSS).requireSameAs(harmless))
+                .hasMessageContaining("risk DATA_LOSS of retention.ms of topic a: not in the approved plan");
+    }
+
+    @Test
     void aStoppedBrokerCountsAsTheWorstOnlyWhereNoOtherHasThePartition() {
         TopicReport shared = tenDays(new Seen().topic("a", 1, inheritsWeek()).brokerConfigs(WEEK, List.of(1, 2)));
         Topic single = Topic.builder("a")
@@ -328,6 +365,13 @@ class RiskByEffectTest {
 
     private static Map<String, ConfigValue> inheritsWeek() {
         return Map.of("retention.ms", Seen.inherited(604_800_000), "cleanup.policy", Seen.inherited("delete"));
+    }
+
+    private static Seen withDefaults(ConfigValue retention, String ofOthers, String ofBroker2) {
+        return new Seen()
+                .topic("a", 1, Map.of("retention.ms", retention, "cleanup.policy", Seen.inherited("delete")))
+                .brokerConfigs(Map.of("log.retention.ms", ofOthers), List.of(1, 3))
+                .brokerConfigs(Map.of("log.retention.ms", ofBroker2), List.of(2));
     }
 
     private static TopicReport tenDays(Seen seen) {
