@@ -31,6 +31,7 @@ public final class Approval {
     private final Set<String> terms = new TreeSet<>();
     private final Set<String> pendingTerms = new TreeSet<>();
     private final Map<String, String> pending = new TreeMap<>();
+    private final Set<Map.Entry<String, String>> equivalent = new HashSet<>();
     private final List<BiPredicate<String, Optional<String>>> harmless = new ArrayList<>();
 
     /** Adds risks and options of the run. A ticket covers a plan that has fewer of them, but none that has a new one. */
@@ -46,10 +47,16 @@ public final class Approval {
         return this;
     }
 
-    /** Adds the terms, pending facts and tolerated differences of another part of the same plan. */
+    /** Adds the terms, and the pending and equivalent facts, of another part of the same plan. */
     public Approval and(Approval part) {
-        harmless.addAll(part.harmless);
+        equivalent.addAll(part.equivalent);
         return terms(part.terms).onceAllowed(part.pending, part.pendingTerms);
+    }
+
+    /** Accepts this approved change in place of the plan's own change of the subject, if the plan has one. */
+    public Approval equivalentChange(String subject, String from, String to) {
+        equivalent.add(Map.entry(subject, from + " -> " + to));
+        return this;
     }
 
     /** Accepts the differences that the run copes with. The test gets the subject, and its approved value. */
@@ -114,6 +121,8 @@ public final class Approval {
                     approved.putIfAbsent(subject, fromAny ? now : value);
                 }
             });
+            approved.replaceAll((subject, value) ->
+                    equivalent.contains(Map.entry(subject, value)) ? facts.getOrDefault(subject, value) : value);
             List<String> differences = PlanFacts.differences(approved, facts, subject -> harmless.stream()
                     .anyMatch(rule -> rule.test(subject, Optional.ofNullable(approved.get(subject)))));
             return differences.isEmpty() ? besideFacts(stored) : differences;

@@ -71,26 +71,18 @@ final class ChangePlanning {
                 .filter(Risk::canBeConsentedTo)
                 .forEach(risk -> all.add(new TopicConsent(left.drift().topic(), risk))));
         ChangePlanning allowed = new ChangePlanning(report, mode, all);
-        Set<Map.Entry<String, String>> equivalent = factsFromAnyBroker();
-        return new Approval()
-                .terms(terms)
-                .onceAllowed(allowed.changes().facts(), allowed.terms)
-                .tolerating((subject, approved) ->
-                        approved.isPresent() && equivalent.contains(Map.entry(subject, approved.get())));
-    }
-
-    /** Any broker may describe a topic, with its own defaults, so the same change can start from each of them. */
-    private Set<Map.Entry<String, String>> factsFromAnyBroker() {
-        Set<Map.Entry<String, String>> facts = new HashSet<>();
+        Approval approval =
+                new Approval().terms(terms).onceAllowed(allowed.changes().facts(), allowed.terms);
         for (TopicStep step : steps) {
             if (step instanceof TopicStep.AlterConfigs alter) {
+                // Any broker may describe a topic, with its own defaults, so the same change can start from each of
+                // them.
                 ConfigEffects effects = risks.effects(step.topic());
                 alter.set().forEach((key, value) -> effects.inheritedValues(key)
-                        .forEach(from ->
-                                facts.add(Map.entry(key + " of topic " + step.topic(), from + " -> " + value))));
+                        .forEach(from -> approval.equivalentChange(key + " of topic " + step.topic(), from, value)));
             }
         }
-        return facts;
+        return approval;
     }
 
     private void accept(List<Risk> found, String key, String topic) {

@@ -299,6 +299,12 @@ class RiskByEffectTest {
                     .hasMessageContaining("approved 604800000 -> 864000000, now -1 -> ");
         }
 
+        TopicChanges whole = plan(tenDays(mixed), Risk.DATA_LOSS);
+        TopicChanges rejected =
+                new TopicChanges(whole.clusterId(), PlannedSteps.partOf(whole.steps(), List.of()), List.of());
+        assertThatThrownBy(() -> rejected.requireSameAs(whole.toJson()))
+                .hasMessageContaining("retention.ms of topic a: approved -1 -> 864000000, now not in the plan");
+
         String harmless = plan(tenDays(withDefaults(Seen.inherited(604_800_000), "604800000", "604800000")))
                 .toJson();
         assertThatThrownBy(() -> plan(tenDays(mixed), Risk.DATA_LOSS).requireSameAs(harmless))
