@@ -95,6 +95,22 @@ class FallingBehindTest {
         assertThat(cluster.partition("clicks", 0).adding).containsExactly(4);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyACompleteCopyThatStaysOutOfTheIsrIsReportedAsSuchAndItIsKept(boolean frozen) {
+        rig.throttle = Optional.of(DataRate.ofMegabytesPerSecond(180));
+        PartitionModel partition = cluster.partition("clicks", 0);
+        partition.isrFrozen = frozen;
+        after(Duration.ofMinutes(30), () -> partition.isrFrozen = false);
+
+        assertThat(rig.run(cluster, plan).outcome()).isEqualTo(Outcome.COMPLETED);
+        assertThat(rig.events)
+                .filteredOn(event -> event.describe().contains("has been copied"))
+                .hasSize(frozen ? 1 : 0)
+                .allSatisfy(event ->
+                        assertThat(event.describe()).contains("broker 4 to join its ISR", "target [1, 2, 4] again"));
+    }
+
     @Test
     void aCopyThatDoesNotGrowAtAllIsCancelledAfterTheStallTimeout() {
         rig.throttle = Optional.of(DataRate.ofBytesPerSecond(2 * INFLOW));

@@ -30,6 +30,9 @@ final class PartitionModel {
 
     final List<Integer> replicas;
     final List<Integer> isr;
+    /** The leader adds no replica to the ISR. */
+    boolean isrFrozen;
+
     final Map<Integer, Long> copied = new HashMap<>();
     final List<Integer> adding = new ArrayList<>();
     final List<Integer> removing = new ArrayList<>();
@@ -116,7 +119,7 @@ final class PartitionModel {
                 && !isr.contains(node)
                 && replicas.contains(node)) {
             copied.put(node, Math.min(size, copied.getOrDefault(node, 0L) + piece));
-            if (copied.getOrDefault(node, 0L) == size) {
+            if (copied.getOrDefault(node, 0L) == size && !isrFrozen) {
                 isr.add(node);
                 completeIfDone(rules, online);
             }

@@ -11,6 +11,7 @@ import io.quorate.reassignment.throttle.DataRate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -248,6 +249,16 @@ public final class ProgressMeter {
 
     private Stream<Flow> flows() {
         return Stream.concat(Stream.of(all), brokers.values().stream().flatMap(of -> Stream.of(of.in, of.out)));
+    }
+
+    /** Returns the partitions with records whose new replicas were all as large as their leader at the last reading. */
+    public List<TopicPartition> complete() {
+        return copies.values().stream()
+                .filter(copy -> copy.leaderSize > 0
+                        && !copy.sizes.isEmpty()
+                        && Collections.min(copy.sizes.values()) >= copy.leaderSize)
+                .map(copy -> copy.progress.partition())
+                .toList();
     }
 
     public List<PartitionProgress> notGainedFor(Duration time) {

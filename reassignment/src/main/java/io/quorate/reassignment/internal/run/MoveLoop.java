@@ -199,7 +199,12 @@ public final class MoveLoop {
         stalls.fallingBehind(brokers.online()).ifPresent(holding::add);
         StallWatch.offlineReplicas(inFlight, brokers.online()).ifPresent(holding::add);
         inFlight.stream()
-                .flatMap(move -> brokers.failedDisks().obstacle(move).stream())
+                .flatMap(move ->
+                        brokers
+                                .failedDisks()
+                                .obstacle(move)
+                                .or(() -> stalls.awaitsIsr(move, brokers.online()))
+                                .stream())
                 .limit(3)
                 .forEach(holding::add);
         uncancelled.stream().limit(3).forEach(holding::add);

@@ -5,10 +5,12 @@ import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.admission.BrokerWatch;
 import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
+import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.progress.PartitionProgress;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +28,14 @@ final class StallWatch {
     private final RunContext context;
     private final ProgressMeter meter;
     private final Set<TopicPartition> reported = new HashSet<>();
+    private final Map<TopicPartition, Complete> complete = new HashMap<>();
     private final CatchUpAdvice advice = new CatchUpAdvice();
     private OptionalLong closedAt = OptionalLong.empty();
     private long growth;
     private long grownAt;
+
+    /** When a copy was first and last seen as large as its leader's log. Writes hide that at some polls. */
+    private record Complete(long first, long last) {}
 
     StallWatch(RunContext context, ProgressMeter meter) {
         this.context = context;
@@ -47,6 +53,10 @@ final class StallWatch {
         }
         growth = meter.growth();
         Duration limit = context.limits().stalledAfter();
+        complete.values().removeIf(seen -> now - seen.last() > limit.toNanos());
+        meter.complete()
+                .forEach(name -> complete.merge(
+                        name, new Complete(now, now), (before, any) -> new Complete(before.first(), now)));
         if (closedAt.isPresent() && now - closedAt.getAsLong() < limit.toNanos()) {
             return;
         }
@@ -75,7 +85,24 @@ final class StallWatch {
 
     Optional<String> fallingBehind(Set<Integer> online) {
         Map<PartitionProgress, Double> behind = meter.behindFor(context.limits().stalledAfter(), online);
+        behind.keySet().removeIf(copy -> complete.containsKey(copy.partition()));
         return advice.describe(context, behind).map(text -> meter.sharesBroker(behind.keySet()) ? text + FEWER : text);
+    }
+
+    /** Explains a move whose copy has long been complete. It grows with its producers and has no lag, so it does not look stalled. */
+    Optional<String> awaitsIsr(ObservedMove move, Set<Integer> online) {
+        Complete seen = complete.get(move.name());
+        if (seen == null
+                || seen.last() - seen.first() < context.limits().stalledAfter().toNanos()) {
+            return Optional.empty();
+        }
+        List<Integer> target = move.reassignment().target();
+        List<Integer> outside = Route.without(target, move.partition().isr());
+        return outside.isEmpty() || !online.containsAll(outside)
+                ? Optional.empty()
+                : Optional.of(move.name() + " has been copied, but waits for " + Text.named("broker", outside)
+                        + " to join its ISR. On Kafka 2.7 and 2.8, its leader may have lost that change (KAFKA-12686):"
+                        + " submit its target " + target + " again with Admin.alterPartitionReassignments");
     }
 
     /** Names the offline brokers that stay in partitions in flight. */
