@@ -27,11 +27,11 @@ public final class Approval {
 
     private static final String PENDING = "pending";
     private static final String TERMS = "terms";
+    private static final String INHERITED = "inherited ";
 
     private final Set<String> terms = new TreeSet<>();
     private final Set<String> pendingTerms = new TreeSet<>();
     private final Map<String, String> pending = new TreeMap<>();
-    private final Set<Map.Entry<String, String>> equivalent = new HashSet<>();
     private final List<BiPredicate<String, Optional<String>>> harmless = new ArrayList<>();
 
     /** Adds risks and options of the run. A ticket covers a plan that has fewer of them, but none that has a new one. */
@@ -47,15 +47,17 @@ public final class Approval {
         return this;
     }
 
-    /** Adds the terms, and the pending and equivalent facts, of another part of the same plan. */
+    /** Adds the terms and the pending facts of another part of the same plan. */
     public Approval and(Approval part) {
-        equivalent.addAll(part.equivalent);
         return terms(part.terms).onceAllowed(part.pending, part.pendingTerms);
     }
 
-    /** Accepts this approved change in place of the plan's own change of the subject, if the plan has one. */
-    public Approval equivalentChange(String subject, String from, String to) {
-        equivalent.add(Map.entry(subject, from + " -> " + to));
+    /**
+     * Notes that a change starts from defaults that differ between brokers, so that its fact shows any one of them. A ticket covers the
+     * change if it lists the same defaults and the same new value.
+     */
+    public Approval fromDefaults(String subject, Collection<String> defaults, String to) {
+        pending.put(INHERITED + subject, String.join(" or ", new TreeSet<>(defaults)) + " -> " + to);
         return this;
     }
 
@@ -114,15 +116,20 @@ public final class Approval {
             SortedMap<String, String> approved = stored.facts();
             approved.replaceAll(
                     (subject, value) -> value.equals(plain.get(subject)) ? facts.getOrDefault(subject, value) : value);
-            stored.texts(PENDING).forEach((subject, value) -> {
+            Map<String, String> filed = stored.texts(PENDING);
+            filed.forEach((subject, value) -> {
                 String now = facts.get(subject);
                 if (now != null) {
                     boolean fromAny = value.startsWith(ANY + " -> ") && now.endsWith(value.substring(ANY.length()));
                     approved.putIfAbsent(subject, fromAny ? now : value);
                 }
             });
-            approved.replaceAll((subject, value) ->
-                    equivalent.contains(Map.entry(subject, value)) ? facts.getOrDefault(subject, value) : value);
+            approved.replaceAll((subject, value) -> {
+                String change = pending.get(INHERITED + subject);
+                return change != null && change.equals(filed.get(INHERITED + subject))
+                        ? facts.getOrDefault(subject, value)
+                        : value;
+            });
             List<String> differences = PlanFacts.differences(approved, facts, subject -> harmless.stream()
                     .anyMatch(rule -> rule.test(subject, Optional.ofNullable(approved.get(subject)))));
             return differences.isEmpty() ? besideFacts(stored) : differences;

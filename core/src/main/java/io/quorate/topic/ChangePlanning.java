@@ -73,13 +73,14 @@ final class ChangePlanning {
         ChangePlanning allowed = new ChangePlanning(report, mode, all);
         Approval approval =
                 new Approval().terms(terms).onceAllowed(allowed.changes().facts(), allowed.terms);
-        for (TopicStep step : steps) {
+        for (TopicStep step : allowed.steps) {
             if (step instanceof TopicStep.AlterConfigs alter) {
-                // Any broker may describe a topic, with its own defaults, so the same change can start from each of
-                // them.
-                ConfigEffects effects = risks.effects(step.topic());
-                alter.set().forEach((key, value) -> effects.inheritedValues(key)
-                        .forEach(from -> approval.equivalentChange(key + " of topic " + step.topic(), from, value)));
+                alter.set().forEach((key, value) -> {
+                    Set<String> defaults = risks.effects(step.topic()).inheritedValues(key);
+                    if (defaults.size() > 1) {
+                        approval.fromDefaults(key + " of topic " + step.topic(), defaults, value);
+                    }
+                });
             }
         }
         return approval;

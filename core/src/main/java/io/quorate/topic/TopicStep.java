@@ -124,7 +124,7 @@ public sealed interface TopicStep {
             new TreeMap<>(set).forEach((key, value) -> text.append(" set ")
                     .append(key)
                     .append(' ')
-                    .append(before.get(key))
+                    .append(current(key))
                     .append(" -> ")
                     .append(value)
                     .append(','));
@@ -134,6 +134,12 @@ public sealed interface TopicStep {
                     .append(','));
             return text.substring(0, text.length() - 1)
                     + (ConfigRules.leavesCompact(this) ? "; warning: " + ConfigRules.LEAVES_COMPACT : "");
+        }
+
+        /** Names every default if brokers differ, because the change may shorten the retention on only one of them. */
+        private String current(String key) {
+            String defaults = before.getOrDefault(InheritedConfigs.defaultOf(key), "");
+            return defaults.contains(" or ") ? defaults : String.valueOf(before.get(key));
         }
 
         private String inherits(String key) {

@@ -278,6 +278,8 @@ class RiskByEffectTest {
         TopicChanges now = plan(tenDays(withDefaults(Seen.inherited(-1), "604800000", "-1")), Risk.DATA_LOSS);
         AccessChanges none = new AccessChanges(now.clusterId(), List.of(), List.of());
 
+        assertThat(now.describe()).contains("set retention.ms -1 or 604800000 -> 864000000");
+        assertThat(now.toJson()).contains("inherited retention.ms of topic a");
         for (TopicChanges ticket : List.of(plan(filed), plan(filed, Risk.DATA_LOSS))) {
             assertThatNoException().isThrownBy(() -> now.requireSameAs(ticket.toJson()));
             assertThatNoException().isThrownBy(() -> new PolicyChanges(now, none)
@@ -305,10 +307,14 @@ class RiskByEffectTest {
         assertThatThrownBy(() -> rejected.requireSameAs(whole.toJson()))
                 .hasMessageContaining("retention.ms of topic a: approved -1 -> 864000000, now not in the plan");
 
-        String harmless = plan(tenDays(withDefaults(Seen.inherited(604_800_000), "604800000", "604800000")))
-                .toJson();
-        assertThatThrownBy(() -> plan(tenDays(mixed), Risk.DATA_LOSS).requireSameAs(harmless))
-                .hasMessageContaining("risk DATA_LOSS of retention.ms of topic a: not in the approved plan");
+        // The approvers of these never saw that a broker keeps the records forever.
+        for (Seen earlier : List.of(
+                withDefaults(Seen.inherited(604_800_000), "604800000", "604800000"),
+                withDefaults(Seen.inherited(604_800_000), "604800000", "999000000"),
+                withDefaults(Seen.set(604_800_000), "604800000", "-1"))) {
+            assertThatThrownBy(() -> whole.requireSameAs(plan(tenDays(earlier)).toJson()))
+                    .hasMessageContaining("approved 604800000 -> 864000000, now -1 -> ");
+        }
     }
 
     @Test
