@@ -210,6 +210,37 @@ class PendingEditsTest {
         assertThat(cluster.rounds).hasSize(3);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpgradeAndItsRollbackPassAHarmlessEditOrReplicatedEphemeralStorage(boolean ephemeral) {
+        if (ephemeral) {
+            simulation.lifecycle().ephemeral.add("/tmp");
+        } else {
+            edit(HOURS, "300");
+        }
+        UpgradePlan plan = plan(UpgradeRequest.to(Simulation.NEW));
+        simulation.start(plan).throwIfFailed();
+        assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
+
+        edit(HOURS, "720");
+        simulation.rollBack(plan).throwIfFailed();
+        assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.OLD));
+    }
+
+    @Test
+    void anEditThatDeletesRecordsStopsAnUpgradeUntilANewPlanConsents() {
+        simulation.lifecycle().misfortune = node -> cluster.node(1).files.remove(HOURS);
+
+        assertThat(simulation.start(plan(UpgradeRequest.to(Simulation.NEW))).describe())
+                .contains("BLOCKED", "Node 1 was not stopped", "Topics: t0");
+        assertThat(cluster.node(1).starts).isOne();
+
+        simulation
+                .start(plan(UpgradeRequest.to(Simulation.NEW).override(PreflightCheck.DATA_LOSS, "archived")))
+                .throwIfFailed();
+        assertThat(cluster.rounds).hasSize(3);
+    }
+
     @Test
     void theConsentOfAStoredPlanOrATicketCoversOnlyTheEditThatItShowed() throws IOException {
         edit(HOURS, "200");

@@ -15,7 +15,6 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -74,9 +73,7 @@ record NextStartCheck(RunContext context, Roll roll) {
     private void requireSafeStop(NodeStatus status, ConfigChange own, NextStart next) {
         int node = status.nodeId();
         boolean isRollback = context.update().restores(roll);
-        UpgradeRequest.Builder request = roll.version().map(UpgradeRequest::to).orElseGet(UpgradeRequest::restart);
-        StartVerdict verdict = StartVerdict.of(
-                context, roll, request.change(own).onlyNodes(Set.of(node)).build(), ConfigChange.NONE, next);
+        StartVerdict verdict = StartVerdict.beforeStop(context, roll, node, own, next);
         String seen = verdict.finding().map(PreflightFinding::describe).orElse("");
         if (!(isRollback ? verdict.isAcceptedUnseenBy(context.plan()) : verdict.isAcceptedBy(context.plan()))) {
             throw new RunStoppedException(
@@ -169,12 +166,7 @@ record NextStartCheck(RunContext context, Roll roll) {
                     + (recorded.isPresent() ? "the plan could not see" : "the other brokers do not have") + " ("
                     + edit.describe() + ").";
             ConfigChange back = PendingEdits.between(loaded, PendingEdits.startWith(expected), own);
-            StartVerdict verdict = StartVerdict.of(
-                    context,
-                    roll,
-                    UpgradeRequest.restart().onlyNodes(Set.of(node)).build(),
-                    back,
-                    started);
+            StartVerdict verdict = StartVerdict.afterStart(context, roll, node, back, started);
             if (!verdict.isAcceptedUnseenBy(context.plan())) {
                 record(node, "", expected);
                 throw stop(node, seen, verdict);

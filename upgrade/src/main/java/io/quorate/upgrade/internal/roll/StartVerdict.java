@@ -27,6 +27,7 @@ import io.quorate.upgrade.version.UpgradePath;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -38,13 +39,23 @@ import java.util.TreeMap;
  */
 record StartVerdict(List<String> losses, String remedy, Optional<PreflightFinding> finding) {
 
-    /**
-     * Reads the cluster, and checks a request that restarts one node.
-     *
-     * @param before turns the values that the broker has now into those that it had before this start
-     */
-    static StartVerdict of(RunContext context, Roll roll, UpgradeRequest request, ConfigChange before, NextStart next) {
-        int node = request.chosenNodes().iterator().next();
+    /** An upgrade cannot name single nodes. The others add nothing to the verdict, because only this node's next start is given. */
+    static StartVerdict beforeStop(RunContext context, Roll roll, int node, ConfigChange own, NextStart next) {
+        UpgradeRequest.Builder request = roll.version()
+                .map(release -> UpgradeRequest.to(release).change(node, own))
+                .orElseGet(
+                        () -> UpgradeRequest.restart().onlyNodes(Set.of(node)).change(own));
+        return of(survey(context, roll, node, ConfigChange.NONE), request.build(), node, next);
+    }
+
+    /** {@code before} turns the values that the broker has now into those that it had before this start. */
+    static StartVerdict afterStart(RunContext context, Roll roll, int node, ConfigChange before, NextStart started) {
+        UpgradeRequest request =
+                UpgradeRequest.restart().onlyNodes(Set.of(node)).build();
+        return of(survey(context, roll, node, before), request, node, started);
+    }
+
+    private static UpgradeSurvey.Builder survey(RunContext context, Roll roll, int node, ConfigChange before) {
         ClusterState state = new RequiredReads(context).read("the topics", () -> {
             ClusterState seen = context.gateway().observeAll();
             return Observed.of(
@@ -64,12 +75,14 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                 .version()
                 .ifPresent(release ->
                         versions.put(node, DetectedVersion.ofExact(node, release, "its lifecycle reports it")));
-        UpgradeSurvey.Builder survey = UpgradeSurvey.builder(state, eraOfStart(context, roll))
+        return UpgradeSurvey.builder(state, eraOfStart(context, roll))
                 .versions(versions)
                 .brokerSettings(settings)
                 .oldestRecords(Observed.present(context.gateway()
                         .oldestRecords(state.topics().orElse(Map.of()).values())));
+    }
 
+    private static StartVerdict of(UpgradeSurvey.Builder survey, UpgradeRequest request, int node, NextStart next) {
         List<String> requested = find(check(survey, request), PreflightCheck.DATA_LOSS)
                 .map(PreflightFinding::saw)
                 .orElse(List.of());
