@@ -36,6 +36,14 @@ class ReleasedRecordTimesTest {
     }
 
     @Test
+    void anUncheckedTimeStaysAGap() {
+        assertThat(ClusterBackup.readFrom(ReleasedFile.of("0d1f6cfe/backup-unchecked.json")
+                                .path())
+                        .gaps())
+                .anyMatch(gap -> gap.subject().equals("check for transaction markers at 4 of refunds-0"));
+    }
+
+    @Test
     void isWrittenAgainWhole(@TempDir Path directory) throws IOException {
         Path again = directory.resolve("again.json");
         backup.writeTo(again);

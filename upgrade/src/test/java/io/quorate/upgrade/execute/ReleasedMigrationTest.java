@@ -71,6 +71,22 @@ class ReleasedMigrationTest {
                 .containsExactly(records.get(0));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "migration-journal-failover, 1setTs_VQkOKgQ1aZO8fpg, 72, MIGRATION, controller failover",
+        "upgrade-journal-rollback, c2FtcGxlcy0wZDFmNmNmZQ, 24, FOLLOWERS, 2"
+    })
+    void aRollbackKeepsItsEntries(String name, String cluster, int size, RunJournal.Action action, String of)
+            throws IOException {
+        List<UpgradeRecord> records = FileUpgradeJournal.in(
+                        ReleasedFile.of("0d1f6cfe/" + name).copyTo(directory))
+                .read(cluster);
+
+        assertThat(records).hasSize(size);
+        assertThat(new RunJournal(records, Time.system()).isIntended(action, of))
+                .isTrue();
+    }
+
     @Test
     void aFailedTakeoverIsAnUnfinishedRun() throws IOException {
         List<UpgradeRecord> records = FileUpgradeJournal.in(

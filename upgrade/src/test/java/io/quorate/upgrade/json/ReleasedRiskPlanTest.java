@@ -14,6 +14,19 @@ import org.junit.jupiter.api.Test;
 /** A saved plan has the topics at risk only in the text of a finding, after ". Topics: ", and its ticket has them as a fact. */
 class ReleasedRiskPlanTest {
     @Test
+    void aPlanWithAPendingEditAcceptsItsTicket() throws IOException {
+        try (InputStream in = Files.newInputStream(
+                ReleasedFile.of("0d1f6cfe/upgrade-plan.json").path())) {
+            UpgradePlan plan = UpgradePlanJson.read(in);
+
+            plan.requireSameAs(ReleasedFile.of("0d1f6cfe/ticket-restart.json").text());
+            assertThat(plan.fingerprint())
+                    .isEqualTo("47d7378d7318d98ae14fdb8b6c892a46912d62d9f3f75f174f96da858b0e7e08");
+            assertThat(plan.describe()).contains("log.retention.hours=24");
+        }
+    }
+
+    @Test
     void theSavedPlanKeepsItsTopicsAtRiskAndAcceptsItsTicket() throws IOException {
         ReleasedFile file = ReleasedFile.of("bb4c173/upgrade-plan.json");
         assertThat(file.text()).contains(". Topics: archive");
