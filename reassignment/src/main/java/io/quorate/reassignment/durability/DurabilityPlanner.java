@@ -130,7 +130,8 @@ public final class DurabilityPlanner {
         }
         ReplicaGrowth growth = ReplicaGrowth.plan(
                 policy, state, stored.map(StoredDurability::targets).orElse(Map.of()));
-        QuorumGrowth quorum = QuorumGrowth.plan(policy, state);
+        QuorumGrowth quorum = QuorumGrowth.plan(policy, state, node -> stored.filter(plan -> plan.changesVoter(node))
+                .isPresent());
         List<DurabilityProblem> problems = new ArrayList<>(Preconditions.check(policy, state));
         problems.addAll(growth.problems());
         problems.addAll(DiskCheck.check(state, growth.steps()));

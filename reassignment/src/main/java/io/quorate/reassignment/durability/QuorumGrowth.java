@@ -2,6 +2,7 @@
 package io.quorate.reassignment.durability;
 
 import io.quorate.availability.QuorumImpact;
+import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 record QuorumGrowth(List<DurabilityStep> steps, List<ForgetNode> retirements, List<DurabilityAdvice> advice) {
 
-    static QuorumGrowth plan(DurabilityPolicy policy, ClusterState state) {
+    /** Plans the steps. A stored plan keeps the controllers that it chose, which {@code isApproved} accepts. */
+    static QuorumGrowth plan(DurabilityPolicy policy, ClusterState state, IntPredicate isApproved) {
         QuorumGrowth growth = new QuorumGrowth(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         ClusterFeatures features = state.features().value().orElse(null);
@@ -43,7 +46,7 @@ record QuorumGrowth(List<DurabilityStep> steps, List<ForgetNode> retirements, Li
         new TreeSet<>(policy.retired()).forEach(node -> growth.retire(node, voters.get(node), quorum, state));
         if (features.isQuorumDynamic()) {
             growth.retirements().forEach(gone -> voters.remove(gone.nodeId()));
-            growth.grow(policy, state, quorum, voters);
+            growth.grow(policy, state, quorum, voters, isApproved);
         } else if (voters.size() < policy.controllers()) {
             growth.advice().add(new DurabilityAdvice.StaticQuorum(voters.keySet(), policy.controllers()));
         }
@@ -67,8 +70,12 @@ record QuorumGrowth(List<DurabilityStep> steps, List<ForgetNode> retirements, Li
     }
 
     private void grow(
-            DurabilityPolicy policy, ClusterState state, MetadataQuorum quorum, Map<Integer, QuorumReplica> voters) {
-        List<DurabilityStep> candidates = new ArrayList<>();
+            DurabilityPolicy policy,
+            ClusterState state,
+            MetadataQuorum quorum,
+            Map<Integer, QuorumReplica> voters,
+            IntPredicate isApproved) {
+        List<DurabilityStep.AddVoter> candidates = new ArrayList<>();
         Set<Integer> waiting = new TreeSet<>();
         boolean enough = voters.size() >= policy.controllers();
         for (QuorumReplica observer : latest(quorum.observers())) {
@@ -99,7 +106,28 @@ record QuorumGrowth(List<DurabilityStep> steps, List<ForgetNode> retirements, Li
         if (goal < policy.controllers()) {
             advice.add(new DurabilityAdvice.TooFewControllers(voters.keySet(), waiting, policy.controllers()));
         }
-        steps.addAll(candidates.subList(0, goal - voters.size()));
+        Set<Integer> voting = new TreeSet<>(voters.keySet());
+        Set<Integer> running = QuorumNotes.runningControllers(state);
+        Comparator<Integer> best = Comparator.comparing((Integer node) -> !isApproved.test(node))
+                .thenComparing(node -> !running.contains(node))
+                .thenComparingLong(node -> inRackOf(node, voting, state));
+        while (voting.size() < goal) {
+            voting.add(candidates.stream()
+                    .map(DurabilityStep.AddVoter::nodeId)
+                    .filter(node -> !voting.contains(node))
+                    .min(best)
+                    .orElseThrow());
+        }
+        candidates.stream().filter(add -> voting.contains(add.nodeId())).forEach(steps::add);
+    }
+
+    /** Kafka does not report the rack of a dedicated controller, so that counts as a rack of its own. */
+    private static long inRackOf(int node, Set<Integer> voters, ClusterState state) {
+        Optional<String> rack = state.broker(node).map(Broker::rack);
+        return voters.stream()
+                .filter(voter ->
+                        rack.isPresent() && rack.equals(state.broker(voter).map(Broker::rack)))
+                .count();
     }
 
     /** A controller that was formatted again is listed with its old directory, too, until the quorum forgets that. */

@@ -25,8 +25,15 @@ import org.apache.kafka.common.TopicPartition;
  * with both gives the same steps, unless the cluster has changed.
  */
 record StoredDurability(
-        DurabilityPolicy policy, Map<TopicPartition, List<Integer>> targets, List<PartitionMove> reorders) {
+        DurabilityPolicy policy,
+        Map<TopicPartition, List<Integer>> targets,
+        List<PartitionMove> reorders,
+        Set<String> subjects) {
     static final String KIND = "durability";
+
+    boolean changesVoter(int nodeId) {
+        return subjects.contains("voter " + nodeId);
+    }
 
     static JsonObject write(DurabilityPlan plan, Optional<List<String>> scope, JsonObject json) {
         DurabilityPolicy policy = plan.policy();
@@ -92,7 +99,8 @@ record StoredDurability(
         return new StoredDurability(
                 (json.get("exact").translated(Boolean.class) ? policy.exactly() : policy).build(),
                 targets,
-                moves(stored, "reorders"));
+                moves(stored, "reorders"),
+                stored.facts().keySet());
     }
 
     private static List<PartitionMove> moves(StoredJson stored, String name) {

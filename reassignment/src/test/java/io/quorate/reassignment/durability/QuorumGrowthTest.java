@@ -12,10 +12,12 @@ import static io.quorate.reassignment.plan.States.withNewDisk;
 import static io.quorate.reassignment.plan.States.withQuorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.reassignment.durability.DurabilityAdvice.RetiredNodeRuns;
 import io.quorate.reassignment.durability.DurabilityAdvice.StaticQuorum;
@@ -34,7 +36,7 @@ class QuorumGrowthTest {
 
     @Test
     void addsCombinedNodesWithTheEndpointOfTheirOwnConfigs() {
-        QuorumGrowth growth = QuorumGrowth.plan(POLICY, cluster(1, 2, 3));
+        QuorumGrowth growth = QuorumGrowth.plan(POLICY, cluster(1, 2, 3), node -> false);
 
         assertThat(growth.steps())
                 .containsExactly(new AddVoter(2, new Uuid(9, 2), at(2)), new AddVoter(3, new Uuid(9, 3), at(3)));
@@ -59,6 +61,25 @@ class QuorumGrowthTest {
     }
 
     @Test
+    void prefersTheRackWithTheFewestVotersUnlessAStoredPlanChoseOthers() {
+        ClusterState plain = cluster(1, 2, 3, 4);
+        ClusterState racks = plain.toBuilder()
+                .brokers(Observed.present(plain.brokers().orElseThrow().stream()
+                        .map(one -> new Broker(
+                                one.nodeId(),
+                                one.endpoint(),
+                                List.of("a", "a", "b", "c").get(one.nodeId() - 1),
+                                false))
+                        .toList()))
+                .build();
+        String ticket = DurabilityPlanner.targeting(POLICY).plan(plain).toJson();
+
+        assertThat(nodes(plan(plain))).containsExactly(2, 3);
+        assertThat(nodes(plan(racks))).containsExactly(3, 4);
+        DurabilityPlanner.following(ticket).plan(racks).requireSameAs(ticket);
+    }
+
+    @Test
     void doesNotMakeTheQuorumEven() {
         QuorumGrowth growth = plan(cluster(1, 2));
 
@@ -72,7 +93,7 @@ class QuorumGrowthTest {
     void goesAsFarAsItCanWhereTwoPairsAreWanted() {
         DurabilityPolicy five = DurabilityPolicy.builder().controllers(5).build();
 
-        QuorumGrowth growth = QuorumGrowth.plan(five, cluster(1, 2, 3, 4));
+        QuorumGrowth growth = QuorumGrowth.plan(five, cluster(1, 2, 3, 4), node -> false);
 
         assertThat(nodes(growth)).containsExactly(2, 3);
         assertThat(growth.advice()).containsExactly(new TooFewControllers(Set.of(1), Set.of(2, 3, 4), 5));
@@ -124,7 +145,7 @@ class QuorumGrowthTest {
                 .controllerEndpoint(102, at(102).get(0))
                 .controllerEndpoint(103, at(103).get(0))
                 .build();
-        assertThat(QuorumGrowth.plan(named, state))
+        assertThat(QuorumGrowth.plan(named, state, node -> false))
                 .isEqualTo(new QuorumGrowth(
                         List.of(
                                 new AddVoter(102, new Uuid(9, 102), at(102)),
@@ -188,7 +209,7 @@ class QuorumGrowthTest {
                 all.leadership(), List.of(all.voters().get(0), all.voters().get(1), dead), all.observers(), Map.of());
         ClusterState state = withQuorum(fence(fence(cluster(1, 2, 3, 4, 5), 4), 5), quorum);
 
-        QuorumGrowth growth = QuorumGrowth.plan(policy, state);
+        QuorumGrowth growth = QuorumGrowth.plan(policy, state, node -> false);
 
         assertThat(nodes(growth)).containsExactly(3);
         assertThat(growth.retirements())
@@ -224,7 +245,7 @@ class QuorumGrowthTest {
     }
 
     private static QuorumGrowth plan(ClusterState state) {
-        return QuorumGrowth.plan(POLICY, state);
+        return QuorumGrowth.plan(POLICY, state, node -> false);
     }
 
     private static List<Integer> nodes(QuorumGrowth growth) {
