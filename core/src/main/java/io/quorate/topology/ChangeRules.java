@@ -50,6 +50,11 @@ final class ChangeRules {
                 problems.addAll(new RemainingNode(before, former, after, node).problems());
             }
         }
+        // Retired nodes count too, because their clients move to the added ones.
+        before.nodes().values().stream()
+                .flatMap(former -> new AccessSettings(before, former, after).problems.stream())
+                .distinct()
+                .forEach(problems::add);
         return problems;
     }
 

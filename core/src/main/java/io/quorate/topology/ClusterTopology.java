@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -57,6 +58,7 @@ public final class ClusterTopology {
     final boolean isRead;
     final Map<Integer, List<String>> rackChoices;
     final @Nullable Map<Integer, String> fixedPods;
+    final @Nullable Set<Integer> existingVoters;
 
     ClusterTopology(ClusterTopologyBuilder builder) {
         this.name = builder.name;
@@ -76,6 +78,7 @@ public final class ClusterTopology {
         this.durabilityDerived = builder.durabilityDerived;
         this.rackChoices = Map.copyOf(builder.rackChoices);
         this.fixedPods = builder.fixedPods;
+        this.existingVoters = builder.existingVoters;
     }
 
     /**
@@ -332,6 +335,12 @@ public final class ClusterTopology {
      * racks round-robin as in a new cluster. Instead, existing nodes keep their current rack, and each added node goes to the rack with the
      * fewest nodes of its role.
      *
+     * <p>An added controller gets its first vote from a durability plan, so its file has no {@code controller.quorum.auto.join.enable}
+     * unless you declare that. Once it votes, call this method again and replace its file, so that it regains its vote after a lost disk.
+     *
+     * <p>A change from a running cluster is refused if it would drop required client certificates or one of several SASL mechanisms, or
+     * would change principals while there is an authorizer. To make such a change, declare the property that the refusal names.
+     *
      * @param predecessor the cluster as it is now, usually {@code quorate.topology()}. You can also pass a declared topology or the
      *     {@link TopologyChange#topology()} of the last change. However, neither reflects changes made to the cluster since then
      * @return the change; it has no steps if the cluster already matches
@@ -441,6 +450,6 @@ public final class ClusterTopology {
     private List<?> values() {
         return List.of(
                 List.of(name, clusterId, release, quorum, zooKeeper, nodes, listeners, durability, security),
-                Arrays.asList(properties, observed, durabilityDerived, isRead, rackChoices, fixedPods));
+                Arrays.asList(properties, observed, durabilityDerived, isRead, rackChoices, fixedPods, existingVoters));
     }
 }

@@ -80,6 +80,10 @@ public final class ClusterTopologyBuilder {
     @Nullable
     Map<Integer, String> fixedPods;
 
+    /** The controllers that voted before a change; {@code null} for a new cluster. */
+    @Nullable
+    Set<Integer> existingVoters;
+
     /** What the running cluster reported, if the topology is read from one. Copies do not inherit it. */
     @Nullable
     Predecessor observed;
@@ -106,6 +110,7 @@ public final class ClusterTopologyBuilder {
         this.durabilityDerived = from.durabilityDerived;
         this.rackChoices.putAll(from.rackChoices);
         this.fixedPods = from.fixedPods;
+        this.existingVoters = from.existingVoters;
         this.isRead = from.isRead;
     }
 

@@ -10,7 +10,7 @@ public sealed interface NodeFinding extends TopologyFinding
                 NodeFinding.EphemeralStorage,
                 NodeFinding.UnencryptedListener,
                 NodeFinding.UnreachableBrokers,
-                UncheckedProperties {
+                PropertyFinding {
     /**
      * Some brokers have a rack and some have none.
      *

@@ -60,10 +60,25 @@ final class NodeProperties {
                     topology.controllers().stream()
                             .map(voter -> topology.endpoint(voter, listener).toString())
                             .collect(Collectors.joining(",")));
-            if (node.isController() && topology.release().isAtLeast(4, 2)) {
+            if (canAutoJoin(topology, node) && !withholdsAutoJoin(topology, node)) {
                 all.put(AUTO_JOIN, "true");
             }
         }
+    }
+
+    /** With auto-join, a new controller would vote as soon as it starts, and stopping it again could end the quorum. */
+    static boolean withholdsAutoJoin(ClusterTopology topology, TopologyNode node) {
+        Set<Integer> voters = topology.existingVoters;
+        return canAutoJoin(topology, node)
+                && voters != null
+                && !voters.contains(node.nodeId())
+                && !topology.properties().containsKey(AUTO_JOIN);
+    }
+
+    private static boolean canAutoJoin(ClusterTopology topology, TopologyNode node) {
+        return node.isController()
+                && topology.quorum() == QuorumKind.DYNAMIC
+                && topology.release().isAtLeast(4, 2);
     }
 
     private static void listeners(ClusterTopology topology, TopologyNode node, Map<String, String> all) {

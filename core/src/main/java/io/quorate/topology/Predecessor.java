@@ -95,6 +95,11 @@ record Predecessor(
         return mayBeGenerated && node.origin != Origin.OWN_FILES ? Origin.RUNNING : Origin.OWN_FILES;
     }
 
+    boolean hasControllerProperties() {
+        return nodes.values().stream()
+                .anyMatch(node -> node.hasProperties() && node.roles().contains(NodeRole.CONTROLLER));
+    }
+
     static Set<Integer> voters(ClusterTopology topology) {
         return topology.controllers().stream().map(TopologyNode::nodeId).collect(Collectors.toCollection(TreeSet::new));
     }

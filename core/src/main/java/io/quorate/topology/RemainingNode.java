@@ -57,8 +57,6 @@ final class RemainingNode {
             "log.retention.check.interval.ms", "300000",
             "log.segment.bytes", "1073741824");
 
-    private static final String AUTO_CREATE = "auto.create.topics.enable";
-
     private final Predecessor before;
     private final FormerNode former;
     private final ClusterTopology after;
@@ -167,17 +165,17 @@ final class RemainingNode {
             warnings.add("Node " + node.nodeId() + " is not known to have a rack, and spreadOver puts it into "
                     + node.rack().orElseThrow() + ". If it stands elsewhere, declare the rack of each node.");
         }
-        if (former.isBroker()
-                && former.hasProperties()
-                && !former.unknownKeys().contains(AUTO_CREATE)
-                && Boolean.parseBoolean(former.properties().getOrDefault(AUTO_CREATE, "true"))
-                && "false".equals(properties.get(AUTO_CREATE))) {
-            warnings.add(
-                    "The new files turn off " + AUTO_CREATE + ", so clients can use only topics that exist. To keep"
-                            + " it, set durability(Durability.of(3, 2).withTopicCreation(TopicCreation.AUTOMATIC)).");
+        if (former.isBroker() && former.hasProperties()) {
+            warnings.addAll(GeneratedDefaults.durability(before, former, after));
+        }
+        if (before.declared().isEmpty()) {
+            warnings.addAll(GeneratedDefaults.replacedSettings(former, after, node));
         }
         Map<String, String> dropped = dropped();
         dropped.entrySet().removeAll(STOCK_DEFAULTS.entrySet());
+        // Declaring the first would have no effect, and the second would give new controllers a vote at once.
+        dropped.remove(AccessSettings.CLIENT_AUTH);
+        dropped.remove(NodeProperties.AUTO_JOIN);
         // In a declared predecessor, leaving a setting out is intended.
         if (!dropped.isEmpty() && before.declared().isEmpty()) {
             warnings.add("The new file of node " + node.nodeId() + " lacks "
@@ -280,8 +278,12 @@ final class RemainingNode {
             return isUnreadable(key) || (was != null && now != null && TopologyComparison.same(was, now));
         });
         keys.addAll(overrides.outdatedInFile());
+        new AccessSettings(before, former, after)
+                .changedKeys.stream()
+                        .filter(key -> !former.unknownKeys().contains(key))
+                        .forEach(keys::add);
         keys.removeIf(overrides::keeps);
-        if (lacksDefaultAutoJoin()) {
+        if (lacksDefaultAutoJoin() || NodeProperties.withholdsAutoJoin(after, node)) {
             keys.remove(NodeProperties.AUTO_JOIN);
         }
         return keys;

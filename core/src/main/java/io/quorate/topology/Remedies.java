@@ -12,6 +12,11 @@ final class Remedies {
 
     private Remedies() {}
 
+    /** Returns the Java call that declares a property. */
+    static String property(String key, String value) {
+        return "property(\"" + key + "\", \"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + "\")";
+    }
+
     /** New controllers that start from files for a new cluster can form a second quorum. */
     static String ofControllers(String step) {
         return "For a new cluster, " + step + ". Change a running one only with changeFrom (docs/one-to-three.md).";

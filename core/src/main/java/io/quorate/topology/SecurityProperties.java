@@ -45,10 +45,10 @@ final class SecurityProperties {
         all.put("ssl.truststore.type", "PKCS12");
         all.put("ssl.truststore.location", security.secretsDirectory() + "/" + TopologySecurity.TRUST_STORE);
         all.put("ssl.truststore.password", password);
-        all.put("ssl.principal.mapping.rules", "RULE:^CN=([^,]+).*$/$1/,DEFAULT");
+        all.put(AccessSettings.MAPPING_RULES, "RULE:^CN=([^,]+).*$/$1/,DEFAULT");
         for (Listener listener : topology.listeners()) {
             if (listener.usesTls()) {
-                all.put(prefix(listener) + "ssl.client.auth", clientAuth(listener));
+                all.put(prefix(listener) + AccessSettings.CLIENT_AUTH, clientAuth(listener));
             }
         }
     }
@@ -90,7 +90,7 @@ final class SecurityProperties {
                 .replace("\r", "\\r");
     }
 
-    private static String prefix(Listener listener) {
+    static String prefix(Listener listener) {
         return "listener.name." + listener.name().toLowerCase(Locale.ROOT) + ".";
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Gives the nodes of a declared topology the racks and pods that they have in its predecessor. */
 final class Succession {
@@ -21,6 +22,8 @@ final class Succession {
         before.nodes().forEach((id, former) -> former.pod().ifPresent(pod -> pods.put(id, pod)));
         pods.keySet().retainAll(declared.nodes().keySet());
         builder.fixedPods = Map.copyOf(pods);
+        builder.existingVoters =
+                before.voters().stream().filter(declared.nodes()::containsKey).collect(Collectors.toUnmodifiableSet());
         builder.nodes.clear();
         builder.nodes.addAll(withRacks(before, declared));
         builder.nodes.replaceAll(node -> node.withOrigin(before.origin(node)));

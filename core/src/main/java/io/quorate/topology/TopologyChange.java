@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -116,6 +117,9 @@ public final class TopologyChange {
         ChangeSteps steps = new ChangeSteps(before, after, remaining);
         Set<String> warnings = new LinkedHashSet<>();
         remaining.values().forEach(node -> warnings.addAll(node.warnings(steps.raisedMinIsr())));
+        before.nodes().values().forEach(former -> warnings.addAll(new AccessSettings(before, former, after).warnings));
+        GeneratedDefaults.hiddenDeclarations(after)
+                .forEach(hidden -> warnings.add("In the new files, " + hidden.reason() + ". " + hidden.remedy()));
         if (after.brokers().stream()
                         .map(node -> node.rack().isPresent())
                         .distinct()
@@ -139,6 +143,16 @@ public final class TopologyChange {
         if (skipsSuperUsers) {
             notes.add("Brokers do not report super.users, so it was not compared. To change it, use"
                     + " UpgradeRequest.restart().change(...).");
+        }
+        List<Integer> joining = after.controllers().stream()
+                .filter(node -> NodeProperties.withholdsAutoJoin(after, node))
+                .map(TopologyNode::nodeId)
+                .toList();
+        if (!joining.isEmpty()) {
+            notes.add("After the last step, call changeFrom again with quorate.topology(), and replace the files of "
+                    + Text.named("node", joining)
+                    + ". Only with those files does an added controller regain its vote after"
+                    + " a lost disk. That needs no restart.");
         }
         return new TopologyChange(after, steps.inOrder(edits), List.copyOf(warnings), edits, notes);
     }

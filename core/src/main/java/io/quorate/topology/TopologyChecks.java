@@ -29,6 +29,7 @@ final class TopologyChecks {
         checks.durability();
         checks.nodes();
         checks.listeners();
+        checks.found.addAll(GeneratedDefaults.hiddenDeclarations(topology));
         checks.properties(
                 BrokerKeys.Verdict.PLUGIN,
                 "only a plugin can read what Kafka " + topology.release() + " does not define: ");
@@ -157,7 +158,8 @@ final class TopologyChecks {
                                 .orElse(""))
                 .toList();
         if (!keys.isEmpty()) {
-            found.add(new UncheckedProperties(reason + String.join(", ", keys)));
+            found.add(new PropertyFinding(
+                    reason + String.join(", ", keys), "Check the spelling, because brokers ignore unknown keys."));
         }
     }
 

@@ -164,6 +164,9 @@ public final class TopologySecurity {
          * Adds a super user and enables the authorizer. A super user bypasses ACLs. The nodes' own principals must be super users. If no
          * super user is added, every client that can connect may perform any operation.
          *
+         * <p>The principal of a certificate is its common name alone, such as {@code User:kafka} for {@code CN=kafka,O=example}, unless the
+         * topology declares {@code ssl.principal.mapping.rules}.
+         *
          * @param principal the principal, such as {@code User:admin}
          * @return this builder
          */

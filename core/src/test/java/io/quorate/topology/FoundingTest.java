@@ -51,6 +51,46 @@ class FoundingTest {
     }
 
     @Test
+    void aControllerGetsAutoJoinOnlyOnceItVotesOrIfThatIsDeclared() {
+        ClusterTopology five = dynamic.toBuilder().combined(5).controllers(6).build();
+        TopologyChange growth = five.changeFrom(running(dynamic, Map.of(), Set.of()));
+        TopologyChange halfway = five.changeFrom(running(growth.topology(), Map.of(), Set.of()));
+        TopologyChange last = five.changeFrom(growth.topology());
+
+        for (TopologyChange change : List.of(growth, halfway)) {
+            assertThat(five.nodes().keySet())
+                    .filteredOn(id -> change.topology().nodeProperties(id).containsKey(AUTO_JOIN))
+                    .containsExactly(1, 2, 3);
+            assertThat(change.describe()).contains("changeFrom again");
+        }
+        assertThat(last.steps()).isEmpty();
+        assertThat(last.describe()).doesNotContain("changeFrom again");
+        assertThat(last.topology().nodeProperties(6)).containsEntry(AUTO_JOIN, "true");
+        assertThat(five.toBuilder()
+                        .property(AUTO_JOIN, "true")
+                        .build()
+                        .changeFrom(dynamic)
+                        .topology()
+                        .nodeProperties(5))
+                .containsEntry(AUTO_JOIN, "true");
+    }
+
+    @Test
+    void theLastFilesChangeNoStatefulSet() {
+        ClusterTopology five = dynamic.toBuilder().combined(5, 6).build();
+        ClusterTopology first = five.changeFrom(dynamic).topology();
+
+        assertThat(statefulSets(five.changeFrom(first).topology())).hasSize(4).isEqualTo(statefulSets(first));
+    }
+
+    private static List<String> statefulSets(ClusterTopology topology) {
+        return KubernetesManifests.builder(topology).build().files().stream()
+                .flatMap(file -> List.of(file.content().split("\n---", -1)).stream())
+                .filter(document -> document.contains("podManagementPolicy"))
+                .toList();
+    }
+
+    @Test
     void theTextsSayToReplaceTheFoundingFiles() {
         TopologyChange change = dynamic.changeFrom(running(dynamic, Map.of(), Set.of()));
 
