@@ -41,6 +41,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * Times a copy, a backup, resets, the start-up check and health beside {@link RawClients}, at a round trip of 100 ms with TLS and SCRAM. Each
  * of 200 groups has read one of ten topics with transactions up to a marker, at one of five positions.
+ *
+ * <p>Relays delay the clients' traffic, but not the TCP handshake. The raw copy has five requests in flight, and Quorate one, so that
+ * retries keep the order. Unlike the raw backup, Quorate's first verifies that no topic is hidden, finds the time of each next record, and
+ * reads records to rule out transaction markers.
  */
 public final class DistantBenchmark {
     private static final int PARTITIONS = 6;

@@ -39,6 +39,10 @@ import org.apache.kafka.clients.producer.Producer;
  * <p>In an event, a broker or the active controller is killed, frozen or cut off for up to 42 s, a disk fails or nearly fills, topics come
  * and go, another client reassigns, the run is cancelled, or its tool ends and another resumes. Two operations that both change topics,
  * leaders or nodes are an event for each other.
+ *
+ * <p>Disks fill only before a run, and from Kafka 3.3. Balance is checked only after a rebalance and {@code RelieveBrokers}. A tool that
+ * ends closes its run instead of being killed. Beside a roll, offsets are only reset forwards, because a backward reset blocks the roll
+ * once. The walk follows the manual's remedies for Kafka's own bugs.
  */
 public final class Walk {
     private static final int STEPS_BETWEEN_UPGRADES = 30;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The recipes of docs/testkit.md, word for word; {@link CookbookTest} compares the two. */
+/** The recipes of docs/testkit.md, which {@link CookbookTest} compares word for word, and a migration to KRaft by hand. */
 @KafkaTest(
         nodes = 3,
         racks = {"a", "b", "c"},

@@ -28,8 +28,8 @@ class CookbookTest {
                 .toList();
 
         assertThat(recipes)
-                .as("an application, a helper, the cluster and eleven tests")
-                .hasSize(14);
+                .as("an application, a helper, the cluster and ten tests")
+                .hasSize(13);
         assertThat(recipes).allSatisfy(recipe -> assertThat(flat(source)).contains(flat(recipe)));
     }
 

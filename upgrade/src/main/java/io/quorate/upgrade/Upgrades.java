@@ -233,6 +233,13 @@ public final class Upgrades {
     /**
      * Starts or resumes the rollback to the previous release and settings, node by node.
      *
+     * <p>Pass the plan that started the run, or a new one for the same request while that run is the journal's latest. After another run,
+     * the rollback of a restart is refused, and that of an upgrade restores only the release.
+     *
+     * <p>Settings that Kafka does not report, such as passwords, can be restored only if the lifecycle supports {@link
+     * BrokerLifecycle#keepSettings}. After a failed login, an {@code Admin} can fail all calls for up to {@code metadata.max.age.ms}, so
+     * the run may need that long to see a restored node.
+     *
      * @param plan the plan to roll back
      * @return the run, which continues in a background thread
      * @throws io.quorate.upgrade.execute.UpgradeRefusedException if no rollback is possible; nothing was changed

@@ -19,6 +19,10 @@ public enum OffsetRestore {
      *
      * <p>The exception is a topic with transactions whose records the backup could not read: the saved timestamp may then be that of a
      * transaction marker. If the target shows signs of this, moving a group forward needs {@link RestoreOptions.Builder#consent}.
+     *
+     * <p>The signs are that the target has no record with a saved timestamp, or that its record counts indicate a skip. They can be absent
+     * in a topic that gets a record almost every millisecond, and a target with {@code LogAppendTime} is not checked. Consent is also
+     * needed if the group had caught up and the target has only older records, because those may have arrived after the backup.
      */
     BY_TIMESTAMP
 }

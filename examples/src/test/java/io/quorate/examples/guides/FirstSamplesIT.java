@@ -313,11 +313,12 @@ class FirstSamplesIT {
     @Tag("full")
     @Order(Order.DEFAULT + 1)
     void theClusterIsUpgradedOnceNoTopicWouldGoOffline() throws Exception {
-        assertThatThrownBy(() -> run("upgrades")).hasMessageContaining(ClusterInUse.SCRATCH);
+        Guide guide = Guide.of("upgrades");
+        assertThatThrownBy(() -> run(guide, guide.steps(), () -> {})).hasMessageContaining(ClusterInUse.SCRATCH);
         run("reassignment");
         short before = metadataVersion();
 
-        run("upgrades");
+        run(guide, guide.steps(), () -> {});
 
         Await.until(() -> assertThat(metadataVersion()).isGreaterThan(before));
     }
@@ -374,9 +375,12 @@ class FirstSamplesIT {
 
     private String run(String page, int block, Executable meanwhile) throws Exception {
         Guide guide = Guide.of(page);
-        String sample = guide.blocks("java")
-                .get(block)
-                .replace("// Later", "org.junit.jupiter.api.Assertions.assertDoesNotThrow(meanwhile); // Later")
+        return run(guide, guide.blocks("java").get(block), meanwhile);
+    }
+
+    private String run(Guide guide, String printed, Executable meanwhile) throws Exception {
+        String sample = printed.replace(
+                        "// Later", "org.junit.jupiter.api.Assertions.assertDoesNotThrow(meanwhile); // Later")
                 .replaceAll(ADDRESSES, '"' + cluster.bootstrapServers() + '"')
                 .replaceAll("HealthMonitor monitor = .*;", "$0 testCluster.closeFirst(monitor);")
                 .replaceAll("CommandLifecycle\\.sshBuilder[^;]*;", "testNodes;");

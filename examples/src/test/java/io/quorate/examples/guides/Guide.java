@@ -49,6 +49,15 @@ record Guide(String text) {
                 .orElseThrow();
     }
 
+    /** Returns the Java of the sections with numbered headings, as one program. */
+    String steps() {
+        return Pattern.compile("(?ms)^#+ \\d\\. .*?(?=^#|\\z)")
+                .matcher(text)
+                .results()
+                .flatMap(step -> new Guide(step.group()).blocks("java").stream())
+                .collect(Collectors.joining());
+    }
+
     /**
      * Runs statements, and returns what they printed. A test that calls this must be {@code @Isolated}.
      *
@@ -56,23 +65,8 @@ record Guide(String text) {
      * @param directory takes the place of the working directory and of the root in the sample's paths
      */
     String run(String statements, Map<String, Object> variables, Path directory) throws Exception {
-        Path classes = Files.createTempDirectory(directory, "sample");
-        Path source = Files.writeString(classes.resolve("Sample.java"), source(statements, variables.keySet()));
+        Path classes = compile(statements, variables.keySet(), directory);
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        int exitCode = ToolProvider.getSystemJavaCompiler()
-                .run(
-                        null,
-                        output,
-                        output,
-                        "-proc:none",
-                        "-encoding",
-                        "UTF-8",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        source.toString());
-        assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
-
-        output.reset();
         List<Object> arguments = new ArrayList<>(List.of(directory.toString()));
         arguments.addAll(variables.values());
         PrintStream console = System.out;
@@ -86,6 +80,26 @@ record Guide(String text) {
             System.setOut(console);
         }
         return output.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Compiles statements without running them, and returns the directory of their class. */
+    Path compile(String statements, Set<String> declarations, Path directory) throws IOException {
+        Path classes = Files.createTempDirectory(directory, "sample");
+        Path source = Files.writeString(classes.resolve("Sample.java"), source(statements, declarations));
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        int exitCode = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        output,
+                        output,
+                        "-proc:none",
+                        "-encoding",
+                        "UTF-8",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        source.toString());
+        assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
+        return classes;
     }
 
     private String source(String statements, Set<String> declarations) {

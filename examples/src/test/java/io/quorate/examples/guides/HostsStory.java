@@ -233,7 +233,7 @@ final class HostsStory {
 
     private void upgradeAndFinalize() throws Exception {
         Guide page = Guide.of("upgrades");
-        runSample(page, page.block("java", "finalizeUpgrade"), Map.of("Quorate quorate", quorate));
+        runSample(page, page.steps(), Map.of("Quorate quorate", quorate));
 
         assertEverythingRuns(NEW);
         Await.until(() -> {

@@ -16,6 +16,9 @@ import java.util.function.Supplier;
  * gets 30 MB/s for four hours. The four disks end about 70 % full.
  *
  * <p>{@code fixed} runs the first five jobs with 1, 2, 3, 4, 6 and 20 copies per broker, for at most 48 hours.
+ *
+ * <p>The bound is the busiest broker's bytes divided by the throttle. The ETA can be twice the truth, because it assumes that neither the
+ * run nor, far below the throttle, its fastest copy speeds up.
  */
 public final class BusyJobBenchmark {
     private static final List<Integer> LIMITS = List.of(1, 2, 3, 4, 6, 20);

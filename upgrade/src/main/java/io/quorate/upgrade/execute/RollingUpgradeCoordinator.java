@@ -104,6 +104,17 @@ public final class RollingUpgradeCoordinator {
      * Starts or resumes the restarts, which can be rolled back. If the plan has nothing to finalize, the run is finished after the
      * restarts.
      *
+     * <p>A node has rejoined when the other nodes and the run's {@code Admin} can use it. That does not test listeners that neither uses,
+     * or the {@code advertised.listeners} of a single node, so check those with a new client. While the brokers' SCRAM or PLAIN password is
+     * replaced, followers cannot log in until their own restart, so replication is verified only for the last broker.
+     *
+     * <p>Each broker's settings are read back after its restart. Of a password or a plugin's key, the run sees only that it is set. Of a
+     * dedicated controller, or without {@code DESCRIBE_CONFIGS} on the cluster, it checks only the release.
+     *
+     * <p>Except under {@code SafetyLevel.NONE}, every other online broker must answer right before a stop, because Kafka lists a dead
+     * broker until its session expires. If a stop still leaves a partition or the quorum without a leader, the node is started again
+     * unchanged and the run ends. That check after the stop is not made on Kubernetes.
+     *
      * @param plan the plan to run. After a crash, pass the same plan or a new plan for the same request
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed

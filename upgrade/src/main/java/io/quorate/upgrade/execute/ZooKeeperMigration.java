@@ -105,6 +105,8 @@ public final class ZooKeeperMigration {
      * point, the controllers still write all metadata to ZooKeeper. The run checks the nodes' releases and settings again, and configures
      * the controllers from the brokers' current settings.
      *
+     * <p>With {@code awaitApproval()}, the run also waits for an approval before the restart that starts the copy of the metadata.
+     *
      * @param plan the plan to run. After a crash, pass the same plan or a new plan
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
@@ -135,6 +137,9 @@ public final class ZooKeeperMigration {
      *
      * <p>Kafka can lose changes that it should write to ZooKeeper. The rollback therefore restarts the active controller, which writes all
      * metadata again, and compares the topics. If ZooKeeper still differs, the run ends as {@link Outcome#BLOCKED} and names the repair.
+     *
+     * <p>The comparison covers topic ids, partitions, and the retention and cleanup configs of topics and the cluster. The run warns of
+     * what it cannot compare, for example while the controllers are down or if ACLs hide znodes.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread

@@ -251,6 +251,10 @@ public final class UpgradeRequest {
          * <p>Each call replaces the change from the previous call, whereas calls to {@link #alsoFinalize} accumulate. To change several
          * settings, put them in one change: {@code ConfigChange.of(Map.of("num.io.threads", "16", "num.network.threads", "6"), Set.of())}.
          *
+         * <p>A dynamic retention or roll time that equals the one in the files would hide the change, so the run changes it too. A longer
+         * time is set for the whole cluster before the first stop, and a rollback keeps it. A shorter time is set after the last restart,
+         * if the request sets it for all its brokers. If the request only removes the setting, the dynamic value stays.
+         *
          * @param value the change for all nodes
          * @return this builder
          */

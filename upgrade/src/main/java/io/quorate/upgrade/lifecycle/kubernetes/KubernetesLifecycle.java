@@ -57,6 +57,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The caller owns the Kubernetes client and closes it. The client's account must be allowed to get and update StatefulSets and
  * ConfigMaps, to get and delete pods, and to read their logs. Thread-safe.
+ *
+ * <p>To remove a setting from a container that takes variables from a Secret, the account must also be allowed to get that Secret.
  */
 public final class KubernetesLifecycle implements BrokerLifecycle {
     static final String OWNER = "quorate.io/upgrade-owner";

@@ -63,7 +63,7 @@ record BudgetProof(ControlPlane plane, KubernetesClient client, String namespace
         apply(manifests(mixed), "policies");
         assertThatThrownBy(() -> evicts("kafka-node-0")).hasMessageContaining("more than one PodDisruptionBudget");
 
-        plane.kubectl(DrainProof.printed("delete pdb").replace("-n kafka", "-n " + namespace));
+        plane.kubectl("-n " + namespace + " delete pdb kafka-controllers");
         awaitHealthy(4);
         assertThat(evicts("kafka-node-0")).isTrue();
         awaitHealthy(3);

@@ -94,7 +94,7 @@ record DrainProof(ControlPlane plane, KubernetesClient client, KubernetesManifes
     }
 
     /** Returns the arguments of the manual's kubectl command with these words. */
-    static String printed(String words) throws IOException {
+    private static String printed(String words) throws IOException {
         return Files.readAllLines(Path.of("docs/upgrades/kubernetes.md")).stream()
                 .filter(line -> line.startsWith("kubectl ") && line.contains(words))
                 .findFirst()
