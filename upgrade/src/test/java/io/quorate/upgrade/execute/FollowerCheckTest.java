@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -14,8 +15,11 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
@@ -161,6 +165,125 @@ class FollowerCheckTest {
                 .isLessThan(2);
         isWriting = () -> true;
         assertThat(seconds(same -> same) - plain).isLessThan(2);
+    }
+
+    @Test
+    void aHarmlessSettingIsNotRevertedAndABrokerThatHealedIsNotRestarted() {
+        isWriting = () -> true;
+        isCutOff = node -> node == 2 && cluster.node(2).starts > 1;
+        UpgradePlan plan = simulation.restart("num.io.threads", "6");
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "acks=1", "min.insync.replicas");
+        isCutOff = node -> false;
+        cluster.sleep(Duration.ofSeconds(5));
+        simulation.start(plan).throwIfFailed();
+
+        assertThat(cluster.rounds).containsExactly(Set.of(2), Set.of(3), Set.of(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyANewErrorInAFollowersLogShortensTheWait(boolean isNew) {
+        isWriting = () -> true;
+        isCutOff = node -> node == 2
+                && cluster.node(2).starts == 2
+                && cluster.nanos() < Duration.ofSeconds(80).toNanos();
+        simulation.lifecycle().errors = Optional.of(node -> List.of((isNew ? cluster.nanos() : 0)
+                + " ERROR [ReplicaFetcher leaderId=2, fetcherId=0] failed authentication"));
+
+        assertThat(simulation.start(simulation.restart(KEYSTORE, "new")).describe())
+                .contains(isNew ? "Node 2 runs with its previous settings" : "FINISHED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void theLastCopyOnEphemeralStorageIsStoppedOnlyByAFurtherCallWithConsent(boolean consents, boolean rollsBack) {
+        isWriting = () -> true;
+        simulation.lifecycle().ephemeral.add("/tmp");
+        UpgradeRequest.Builder request =
+                Simulation.careless(UpgradeRequest.restart()).change(ConfigChange.setting(KEYSTORE, "wrong"));
+        UpgradePlan plan = UpgradePlanner.targeting(
+                        (consents ? request.override(PreflightCheck.DATA_LOSS, "scratch data") : request).build())
+                .plan(simulation.survey());
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Node 2 must not be stopped");
+        cluster.losses.areExpected = consents;
+        UpgradeResult next = rollsBack ? simulation.rollBack(plan) : simulation.start(plan);
+
+        assertThat(next.isSuccess()).as(next.describe()).isEqualTo(consents && rollsBack);
+        assertThat(cluster.rounds).hasSize(consents ? 2 : 1);
+    }
+
+    @Test
+    void anEphemeralBrokerIsStillRevertedIfOthersHaveItsRecords() {
+        simulation.lifecycle().ephemeral.add("/tmp");
+
+        assertThat(simulation
+                        .start(simulation.restart(KEYSTORE, SimulatedLifecycle.LOCKED))
+                        .describe())
+                .contains("Node 2 runs with its previous settings");
+    }
+
+    @Test
+    void aRollbackWaitsForFollowersThatAreInSyncNowhere() {
+        runWith("security.inter.broker.protocol", "SSL");
+        UpgradePlan plan = simulation.restart(KEYSTORE, "right");
+        simulation.start(plan).throwIfFailed();
+        for (SimulatedPartition partition : cluster.partitions) {
+            partition.leader = 1;
+            partition.lagging.putAll(Map.of(2, Long.MAX_VALUE, 3, Long.MAX_VALUE));
+        }
+
+        assertThat(simulation.rollBack(plan).outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(cluster.node(1).starts).isEqualTo(2);
+    }
+
+    @Test
+    void aRollbackWaitsOutAPassingFaultOfAnUnverifiedBroker() {
+        runWith("security.inter.broker.protocol", "SSL");
+        UpgradePlan plan = simulation.restart(KEYSTORE, "right");
+        simulation.start(plan).throwIfFailed();
+        long until = cluster.nanos() + Duration.ofSeconds(80).toNanos();
+        isCutOff = node -> node == 1 && cluster.nanos() < until;
+        cluster.sleep(Duration.ofSeconds(50));
+
+        simulation.rollBack(plan).throwIfFailed();
+
+        assertThat(cluster.violations).isEmpty();
+    }
+
+    @Test
+    void anIdleWaitAboveTwoMinutesIsSkipped() {
+        long plain = seconds(same -> same);
+        runWith("security.inter.broker.protocol", "SSL");
+        runWith("replica.lag.time.max.ms", "600000");
+
+        assertThat(seconds(same -> same) - plain).isLessThan(2);
+    }
+
+    @Test
+    void anAbortEndsTheIdleWaitAndARepeatedCallChecksThatBrokerAgain() {
+        runWith("security.inter.broker.protocol", "SSL");
+        CompletableFuture<UpgradeExecution> run = new CompletableFuture<>();
+        isWriting = () -> {
+            if (cluster.nanos() > Duration.ofSeconds(20).toNanos()) {
+                run.join().abort();
+            }
+            return false;
+        };
+        UpgradePlan plan = simulation.restart(KEYSTORE, "wrong");
+        run.complete(simulation
+                .coordinator()
+                .canarySoak(Duration.ofSeconds(1))
+                .build()
+                .start(plan));
+
+        UpgradeResult aborted = run.join().await(Duration.ofMinutes(1));
+
+        assertThat(aborted.outcome()).isEqualTo(Outcome.ABORTED);
+        assertThat(aborted.duration()).isLessThan(Duration.ofSeconds(25));
+        assertThat(simulation.start(plan).describe()).contains("Node 2 runs with its previous settings");
+        assertThat(cluster.rounds).containsOnly(Set.of(2));
     }
 
     @Test

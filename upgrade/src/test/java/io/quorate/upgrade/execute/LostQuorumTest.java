@@ -11,8 +11,10 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -105,6 +107,29 @@ class LostQuorumTest {
                 .contains(isNew ? "controller 3 rejects the new certificate of controller 2" : "FINISHED");
         assertThat(scene.cluster.nodes.values()).allMatch(node -> node.loaded.containsKey(KEYSTORE) != isNew);
         assertThat(scene.cluster.violations).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CONTROLLER", "COMBINED"})
+    void withoutAQuorumNoConsentStopsAControllerThatWouldReturnEmpty(NodeRole role) {
+        Scene scene = new Scene(role, 3);
+        scene.simulation.lifecycle().ephemeral.add("/tmp");
+        scene.simulation.lifecycle().misfortune = node -> scene.outage = node == 1 ? "no quorum" : "";
+        UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                        .override(PreflightCheck.DATA_LOSS, "scratch data")
+                        .change(ConfigChange.setting(KEYSTORE, "same-authority"))
+                        .build())
+                .plan(scene.simulation.survey());
+
+        assertThat(scene.run(coordinator -> coordinator.start(plan)).describe()).contains("without a quorum");
+        assertThat(scene.run(coordinator -> coordinator.rollBack(plan)).describe())
+                .contains("without a quorum");
+        assertThat(scene.cluster.rounds).hasSize(3);
+
+        scene.outage = "";
+        scene.simulation.lifecycle().misfortune = node -> {};
+        scene.run(coordinator -> coordinator.rollBack(plan)).requireSuccess();
+        scene.assertRestored();
     }
 
     @Test

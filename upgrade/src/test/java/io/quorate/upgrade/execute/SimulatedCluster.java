@@ -64,6 +64,9 @@ final class SimulatedCluster implements ClusterGateway, Time {
     final Map<String, Integer> features = new TreeMap<>();
     /** What went wrong, by the judge. */
     final List<String> violations = new ArrayList<>();
+
+    final SimulatedLosses losses = new SimulatedLosses(this);
+
     /** Which nodes were stopped at the same time. */
     final List<Set<Integer>> rounds = new ArrayList<>();
 
@@ -299,7 +302,8 @@ final class SimulatedCluster implements ClusterGateway, Time {
         Map<Integer, DetectedVersion> versions = new TreeMap<>();
         nodes.forEach((id, node) -> versions.put(id, DetectedVersion.ofExact(id, node.runs, "simulated")));
         return surroundings
-                .apply(UpgradeSurvey.builder(observe(), Era.KRAFT).versions(versions))
+                .apply(UpgradeSurvey.builder(observe(), voters().isEmpty() ? Era.ZOOKEEPER : Era.KRAFT)
+                        .versions(versions))
                 .build();
     }
 

@@ -56,6 +56,9 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     boolean keepsSettings = true;
     boolean readsFiles = true;
 
+    /** How many reads of a next start fail before one succeeds. */
+    int failingReads;
+
     /** The directories that a restart discards. */
     final Set<String> ephemeral = new TreeSet<>();
 
@@ -107,6 +110,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         if (!node.running || !node.startId().equals(request.startId())) {
             return;
         }
+        cluster.losses.stopping(node, ephemeral);
         if (shutdown.compareTo(request.timeout()) > 0) {
             cluster.stopped(nodeId);
             node.exitsAt = Optional.of(cluster.nanos() + shutdown.toNanos());
@@ -155,6 +159,9 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
+        if (failingReads-- > 0) {
+            return Observed.unavailable(new Gap("next start of node " + nodeId, Gap.Kind.FAILED, "connection reset"));
+        }
         if (!readsFiles || unreachable.contains(nodeId)) {
             return BrokerLifecycle.super.nextStart(nodeId, keys);
         }
@@ -186,7 +193,9 @@ final class SimulatedLifecycle implements BrokerLifecycle {
             if (node.installed.compareTo(node.runs) < 0 && node.snapshot <= cluster.lowered && cluster.lowered >= 0) {
                 cluster.violations.add("node " + nodeId + " went back before it had a snapshot");
             }
+            Map<String, String> before = Map.copyOf(node.loaded);
             node.start(cluster.nanos());
+            cluster.losses.started(node, before);
             if ((broken.contains(nodeId) && node.installed.major() >= 4) || node.files.containsValue(FATAL)) {
                 node.running = false;
             }

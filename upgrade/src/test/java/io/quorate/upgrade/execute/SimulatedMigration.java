@@ -16,6 +16,7 @@ import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.PreflightCheck;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -326,7 +327,8 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         Map<Integer, Endpoint> endpoints = new TreeMap<>();
         CONTROLLERS.forEach(node -> endpoints.put(node, new Endpoint("c" + node, 9093)));
         MigrationRequest.Builder request = MigrationRequest.to(endpoints);
-        for (PreflightCheck check : PreflightCheck.values()) {
+        for (PreflightCheck check :
+                EnumSet.complementOf(EnumSet.of(PreflightCheck.DATA_LOSS, PreflightCheck.NEXT_START))) {
             request.override(check, "simulated");
         }
         return request;

@@ -2,6 +2,8 @@
 package io.quorate.upgrade.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -58,6 +60,19 @@ record Simulation(SimulatedCluster cluster, SimulatedLifecycle lifecycle, Upgrad
         return cluster;
     }
 
+    /** Three brokers of Kafka 3.5, without a quorum. */
+    static Simulation withZooKeeper(SimulatedCluster.Weather weather) {
+        Simulation simulation = of(new SimulatedCluster(weather));
+        for (int node = 1; node <= 3; node++) {
+            simulation.addBroker(KafkaVersion.of("3.5.2"));
+            simulation.cluster.addPartition(List.of(node, node % 3 + 1, (node + 1) % 3 + 1));
+        }
+        simulation.cluster.features.clear();
+        simulation.cluster.details = state -> state.quorum(
+                Observed.unavailable(new Gap("quorum", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper")));
+        return simulation;
+    }
+
     Simulation with(UpgradeJournal other) {
         return new Simulation(cluster, lifecycle, other);
     }
@@ -72,10 +87,12 @@ record Simulation(SimulatedCluster cluster, SimulatedLifecycle lifecycle, Upgrad
                 .plan(survey());
     }
 
-    /** The simulation has no configs, disks and machines to check. */
+    /** The simulation has no configs, disks and machines to check. The checks of data and of next starts stay on. */
     static UpgradeRequest.Builder careless(UpgradeRequest.Builder request) {
         for (PreflightCheck check : PreflightCheck.values()) {
-            if (check != PreflightCheck.REASSIGNMENTS) {
+            if (check != PreflightCheck.REASSIGNMENTS
+                    && check != PreflightCheck.DATA_LOSS
+                    && check != PreflightCheck.NEXT_START) {
                 request.override(check, "simulated");
             }
         }

@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -44,7 +45,7 @@ record CanaryPauses(RunContext context, Roll roll) {
         Optional<Duration> length = hasCanary(role) && restarted(role).isEmpty()
                 ? fixedSoak().or(() -> Soak.byRisk(roll, steps))
                 : Optional.of(Duration.ZERO);
-        return new Soak(context, NodeRoller.ids(steps), length, before);
+        return new Soak(context, NodeSteps.ids(steps), length, before);
     }
 
     /** Whether the run may wait for the ISRs to show a fault: after its first broker, unless the user wants no soak. */
@@ -76,8 +77,8 @@ record CanaryPauses(RunContext context, Roll roll) {
 
     /** A rollback may complete a forward restart to bring its node up, and does not wait to see that it works. */
     private boolean hasCanary(NodeRole role) {
-        boolean isBeingUndone = context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
-                && !roll.purpose().name().startsWith(Roll.Purpose.BACK.name());
+        boolean isBeingUndone =
+                context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK)) && !NodeUpdate.isRollback(roll);
         return !isBeingUndone
                 && roll.waves().stream().anyMatch(wave -> wave.role() == role && wave.kind() == Wave.Kind.CANARY);
     }

@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.IgnoredDefaults;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -97,12 +98,12 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
         String text = "After its restart, broker " + node + " does not use the dynamic "
                 + Text.plural(keys.size(), "value", "values") + " of " + Text.list(keys) + ": " + IgnoredDefaults.REMEDY
                 + ".";
-        boolean leavesKraft = roll.purpose() == Roll.Purpose.BACK_TO_MIGRATION_MODE
-                || roll.purpose() == Roll.Purpose.BACK_TO_ZOOKEEPER_MODE;
-        if (!before.containsAll(keys) && !leavesKraft) {
-            context.tracker().failed(node, "lacks dynamic configs");
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+        if (!before.containsAll(keys) && !NodeUpdate.leavesKraft(roll)) {
+            throw FailedRestart.CHECK_AGAIN.end(
+                    context,
+                    roll,
+                    step,
+                    "lacks dynamic configs",
                     List.of(
                             text,
                             "No further nodes were restarted. Fix this at once, because the broker applies the values of its file meanwhile. Then repeat the call."));

@@ -4,13 +4,12 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
+import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -75,7 +74,7 @@ final class ControllerCertificates {
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         int node = step.nodeId();
         if (isUnreachable
-                || !LostQuorum.isForward(roll)
+                || !NodeUpdate.isForward(roll)
                 || quorum == null
                 || !quorum.endpoints().containsKey(node)
                 || state.onlineBrokers().isEmpty()) {
@@ -131,7 +130,7 @@ final class ControllerCertificates {
                 .flatMap(found -> context.gateway().certificate(found.endpoint()));
         if (shown.isEmpty()) {
             isUnreachable = node == quorum.leadership().leaderId();
-            context.tracker().note("The certificate of controller " + node + " could not be read from here");
+            context.tracker().report("The certificate of controller " + node + " could not be read from here");
         }
         return shown;
     }
@@ -145,11 +144,13 @@ final class ControllerCertificates {
 
     private RuntimeException failure(NodeStep step, String reason) {
         if (context.update().givesRequestedSettings(context, step.nodeId(), roll)) {
-            return new NodeFailedException(List.of(step), List.of(reason));
+            return FailedRestart.REVERT.end(context, roll, step, reason, List.of(reason));
         }
-        context.tracker().failed(step.nodeId(), reason);
-        return new RunStoppedException(
-                Outcome.BLOCKED,
+        return FailedRestart.CHECK_AGAIN.end(
+                context,
+                roll,
+                step,
+                reason,
                 List.of(
                         reason,
                         "No further nodes were restarted. Replace the certificate and stop that node, then repeat the call, which starts it."));
@@ -157,7 +158,7 @@ final class ControllerCertificates {
 
     /** Waits for the largest minority, which the election most likely needs. The old leader's return restores the majority. */
     private void deferFollowers(MetadataQuorum quorum, NodeRole role) {
-        Set<Integer> voters = NodeRoller.ids(roll.steps().stream()
+        Set<Integer> voters = NodeSteps.ids(roll.steps().stream()
                 .filter(step -> step.role() == role && quorum.isVoter(step.nodeId()))
                 .toList());
         int all = voters.size();

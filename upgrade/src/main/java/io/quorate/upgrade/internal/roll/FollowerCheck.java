@@ -12,7 +12,6 @@ import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +33,7 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>A high watermark that advances under its lead proves it, because every follower in the ISR has then fetched.
  *   <li>Otherwise only the ISRs tell, once the leader has had the time to shrink them. The run waits that long if the broker has taken
  *       records that are not committed, and for the first broker of a secured cluster.
+ *   <li>Followers that leave the ISRs get as long again to return, unless they log errors, because a stale address heals by itself.
  *   <li>If neither can be read for that long, the run stops.
  *   <li>In any other case the run goes on, with a note.
  * </ol>
@@ -43,8 +43,10 @@ final class FollowerCheck {
     /** How long producers get to find the new leader, if they wrote to the broker's partitions while it was down. */
     private static final Duration FIRST_WRITE = Duration.ofSeconds(3);
 
-    /** How long a shrunk ISR may take to reach the metadata. */
-    private static final Duration PROPAGATION = Duration.ofSeconds(3);
+    /** An idle cluster is not held up for longer. */
+    private static final Duration LONGEST_IDLE_WAIT = Duration.ofMinutes(2);
+
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(2);
 
     private final RunContext context;
     private final Roll roll;
@@ -66,6 +68,13 @@ final class FollowerCheck {
     private boolean isUnsettled;
 
     private boolean isDecided;
+    private boolean isIdle;
+
+    /** Present while the last poll shows followers out of the ISRs. */
+    private Optional<Absence> absence = Optional.empty();
+
+    /** {@code earlierErrors} were in the follower's log when it was first missed, and may be about an earlier process. */
+    private record Absence(Stopwatch since, Stopwatch sinceLog, int follower, List<String> earlierErrors) {}
 
     /** Create it before the broker gets its leaders back, with the sizes of its logs before the stop, if those are known. */
     FollowerCheck(
@@ -119,13 +128,16 @@ final class FollowerCheck {
 
     /** Comes after the soak, whose time counts. */
     void conclude(boolean mayWait, ProcessWatch watch) {
-        if (!isDecided && mayWait && security.isSecured() && !isrs.isEmpty()) {
+        if (!isDecided
+                && mayWait
+                && security.isSecured()
+                && !isrs.isEmpty()
+                && security.shrinkTime().compareTo(LONGEST_IDLE_WAIT) <= 0) {
+            isIdle = true;
             awaitIsrs(watch);
         }
         if (!isDecided) {
-            context.tracker()
-                    .note("Not verified that followers can fetch from broker " + step.nodeId()
-                            + ", because no write through it was seen; a canary topic would provide one");
+            reportUnverified("no write through it was seen; a canary topic would provide one");
         }
     }
 
@@ -137,9 +149,9 @@ final class FollowerCheck {
                         > asFollower.orElse(Map.of()).getOrDefault(partition, Long.MAX_VALUE));
     }
 
-    /** The leader looks for lagging followers twice within {@code replica.lag.time.max.ms}. */
-    private Duration shrinkTime() {
-        return security.maxLag().multipliedBy(3).dividedBy(2).plus(PROPAGATION);
+    private void reportUnverified(String cause) {
+        context.tracker()
+                .report("Not verified that followers can fetch from broker " + step.nodeId() + ", because " + cause);
     }
 
     private void awaitIsrs(ProcessWatch watch) {
@@ -147,8 +159,9 @@ final class FollowerCheck {
         context.tracker()
                 .control(
                         RunControl.RUNNING,
-                        "followers to fetch from broker " + step.nodeId() + ", at most " + Text.duration(shrinkTime()));
-        await(shrinkTime(), watch, () -> false);
+                        "followers to fetch from broker " + step.nodeId() + ", at most "
+                                + Text.duration(security.shrinkTime()));
+        await(security.shrinkTime(), watch, () -> false);
         if (!isDecided && isUnsettled) {
             requireSettled(watch);
         }
@@ -160,17 +173,19 @@ final class FollowerCheck {
 
     /** Unchanged ISRs prove nothing about a leader that does not answer. A rollback goes on, because it may be the repair. */
     private void requireSettled(ProcessWatch watch) {
-        await(leading.elapsed().plus(shrinkTime()), watch, () -> !isUnsettled);
+        await(leading.elapsed().plus(security.shrinkTime()), watch, () -> !isUnsettled);
         if (isDecided || !isUnsettled) {
             return;
         }
         String seen = "Could not verify that broker " + step.nodeId()
                 + " works, because the high watermarks or ISRs of the partitions that it leads could not be read for "
-                + Text.duration(shrinkTime()) + ".";
+                + Text.duration(security.shrinkTime()) + ".";
         if (!context.update().restores(roll)) {
-            context.tracker().failed(step.nodeId(), "does not answer as a leader");
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw FailedRestart.CHECK_AGAIN.end(
+                    context,
+                    roll,
+                    step,
+                    "does not answer as a leader",
                     List.of(
                             seen,
                             "No further nodes were restarted. Check the broker's log and its connections to the other nodes. Then repeat the call, or roll back."));
@@ -179,7 +194,20 @@ final class FollowerCheck {
         isDecided = true;
     }
 
-    /** An abort waits for the verdict, because it completes the restart in progress, and only a revert may end a stall. */
+    /** An abort waits for the verdict only if a revert may have to end a stall. A repeated call checks the broker again. */
+    private void abortIfHarmless() {
+        if (context.signals().isAborted() && (absence.isPresent() ? !mayRevert() : isIdle && !hasTakenRecords())) {
+            context.tracker()
+                    .warn("The run was aborted before followers were seen to fetch from broker " + step.nodeId() + ".");
+            context.signals().safePoint(context.tracker());
+        }
+    }
+
+    private boolean mayRevert() {
+        return security.mayAffectFollowers() && context.update().givesRequestedSettings(context, step.nodeId(), roll);
+    }
+
+    /** Goes on beyond that time while followers are missing. */
     private void await(Duration sinceElection, ProcessWatch watch, BooleanSupplier isOver) {
         context.poller()
                 .until(
@@ -191,7 +219,13 @@ final class FollowerCheck {
                                 excuse();
                             }
 
-                            return isDecided || isOver.getAsBoolean() || leading.hasLasted(sinceElection);
+                            if (isDecided || isOver.getAsBoolean()) {
+                                return true;
+                            }
+                            abortIfHarmless();
+                            return leading.hasLasted(sinceElection)
+                                    && absence.filter(missed -> !isOverdue(missed))
+                                            .isEmpty();
                         },
                         over -> over);
     }
@@ -202,9 +236,7 @@ final class FollowerCheck {
     }
 
     private void excuse() {
-        context.tracker()
-                .note("Not verified that followers can fetch from broker " + step.nodeId()
-                        + ", because they may need their own restart to log in");
+        reportUnverified("they may need their own restart to log in");
         isDecided = true;
     }
 
@@ -218,7 +250,7 @@ final class FollowerCheck {
         isUnsettled = false;
         Set<TopicPartition> advanced = advanced(isrs.keySet());
         if (!advanced.isEmpty() && leading.hasLasted(security.maxLag().dividedBy(2))) {
-            context.signals().waitFor(PROPAGATION);
+            context.signals().waitFor(ReplicationSecurity.PROPAGATION);
         }
         Observed<ClusterState> read = RequiredReads.attempt(() -> Observed.present(polls.observe()));
         RunStoppedException.ifDenied(
@@ -230,9 +262,9 @@ final class FollowerCheck {
             return;
         }
         Set<Integer> followers = lost.in(state);
-        if (!followers.isEmpty()
-                && (isrs.values().stream().anyMatch(isr -> !Collections.disjoint(isr, followers))
-                        || leading.hasLasted(shrinkTime()))) {
+        if (followers.isEmpty()) {
+            absence = Optional.empty();
+        } else if (stayAway(followers)) {
             throw failure(state, followers);
         }
         Map<TopicPartition, Partition> led = lost.led(state);
@@ -249,6 +281,29 @@ final class FollowerCheck {
         led.keySet().removeAll(isrs.keySet());
         led.forEach((name, partition) -> isrs.put(name, partition.isr()));
         read(led.keySet()).forEach(watermarks::putIfAbsent);
+    }
+
+    private boolean stayAway(Set<Integer> followers) {
+        int follower = followers.iterator().next();
+        Absence missed = absence.orElseGet(() ->
+                new Absence(new Stopwatch(context.time()), new Stopwatch(context.time()), follower, errors(follower)));
+        absence = Optional.of(missed);
+        // Followers that were lost before this restart may still be logging the old fault.
+        boolean hadTheirChance = leading.hasLasted(security.shrinkTime())
+                || isrs.values().stream().anyMatch(isr -> !Collections.disjoint(isr, followers));
+        return isOverdue(missed)
+                || (hadTheirChance
+                        && missed.sinceLog().isDue(LOG_INTERVAL)
+                        && !missed.earlierErrors().containsAll(errors(missed.follower())));
+    }
+
+    private boolean isOverdue(Absence missed) {
+        return missed.since().hasLasted(security.shrinkTime())
+                && leading.hasLasted(security.shrinkTime().multipliedBy(2));
+    }
+
+    private List<String> errors(int follower) {
+        return security.fetchErrors(follower).orElse(List.of());
     }
 
     private Set<TopicPartition> advanced(Set<TopicPartition> partitions) {
@@ -278,26 +333,34 @@ final class FollowerCheck {
         List<String> reasons =
                 new ArrayList<>(List.of("Followers cannot fetch from broker " + node + " since its restart: "
                         + Text.named("broker", followers)
-                        + " left the ISR of every partition that it leads. Check its certificate (issuer, names and"
+                        + " left the ISR of every partition that it leads. Check the network, its certificate (issuer, names and"
                         + " expiry), its advertised address, and that its authorizer admits the other brokers."));
         int follower = followers.iterator().next();
-        security.fetchErrors(follower).orElse(List.of()).stream()
+        errors(follower).stream()
                 .reduce((earlier, later) -> later)
                 .ifPresent(line -> reasons.add("Broker " + follower + " logged: " + line));
         boolean isItsFault = lost.areInSyncElsewhere(state, followers);
-        // So that a repeated call restarts this process.
         if (isItsFault) {
-            new NodeRestart(context, roll, node).intend();
+            new NodeRestart(context, roll, node).intend(Map.of(LostFollowers.IF_STILL_LOST, "true"));
         }
         reasons.add(
                 isItsFault
-                        ? "These partitions are offline while it restarts again. That restart waits while one of their topics has unclean.leader.election.enable=true."
-                        : "These followers are also behind other leaders, so check them first.");
-        if (isItsFault && context.update().givesRequestedSettings(context, node, roll)) {
-            return new NodeFailedException(List.of(step), reasons);
+                        ? "These partitions are offline if it restarts again. That restart waits while one of their topics has unclean.leader.election.enable=true."
+                        : "These followers are not in sync with other leaders either, so check them first. If they are sound, correct broker "
+                                + node + " and restart it by hand.");
+        reasons.add(
+                LostFollowers.REPAIR_DISCARDS
+                        + " To keep them in a repair by hand, change min.insync.replicas of their topics, and change it back, before the broker stops.");
+        Optional<String> ephemeral = new StorageCheck(context, node).obstacle(StorageCheck.Basis.OWN_REPAIR);
+        boolean reverts = isItsFault && mayRevert() && ephemeral.isEmpty();
+        if (!reverts) {
+            reasons.add("No further nodes were restarted. "
+                    + ephemeral.orElse("Fix the cause and repeat the call, or call rollBack(plan)."
+                            + (isItsFault
+                                    ? " If its followers have not returned by then, either call restarts this broker first."
+                                    : "")));
         }
-        context.tracker().failed(node, "followers cannot fetch from it");
-        reasons.add("No further nodes were restarted. Fix the cause and repeat the call.");
-        return new RunStoppedException(Outcome.BLOCKED, reasons);
+        return (reverts ? FailedRestart.REVERT : FailedRestart.CHECK_AGAIN)
+                .end(context, roll, step, "followers cannot fetch from it", reasons);
     }
 }

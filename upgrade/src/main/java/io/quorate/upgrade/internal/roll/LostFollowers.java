@@ -5,6 +5,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import java.util.Collections;
@@ -22,6 +24,25 @@ import org.apache.kafka.common.TopicPartition;
  * replicas, so the gate would otherwise refuse the only stop that repairs them.
  */
 record LostFollowers(RunContext context, int leader) {
+
+    /** A value of the intent to stop a broker: the stop is needed only while its followers stay away. */
+    static final String IF_STILL_LOST = "ifFollowersLost";
+
+    static final String REPAIR_DISCARDS =
+            "With eligible leader replicas, such a restart discards the records that it accepted with acks=1 without its followers.";
+
+    static void warnOfRepair(RunContext context, Set<Integer> brokers) {
+        context.tracker()
+                .warn("The run restarts " + Text.named("broker", brokers)
+                        + " although followers are out of sync with it. " + REPAIR_DISCARDS);
+    }
+
+    boolean haveReturned() {
+        return RequiredReads.attempt(() -> Observed.present(context.gateway().observeReplicas()))
+                .value()
+                .filter(state -> state.topics().value().isPresent() && in(state).isEmpty())
+                .isPresent();
+    }
 
     /** Whether the run has had a reason to doubt that followers can fetch from this broker, and has not seen them do so. */
     boolean isInDoubt() {
@@ -58,8 +79,15 @@ record LostFollowers(RunContext context, int leader) {
         return lost;
     }
 
+    /** A follower that shares no ISR with another broker may just be catching up, so it is no evidence against this leader. */
     boolean areInSyncElsewhere(ClusterState state, Set<Integer> followers) {
-        return Collections.disjoint(followers, behind(state, node -> node != leader && node != Partition.NO_LEADER));
+        IntPredicate others = node -> node != leader && node != Partition.NO_LEADER;
+        Set<Integer> inSync = new TreeSet<>();
+        ledBy(state, others).values().stream()
+                .map(Partition::isr)
+                .filter(isr -> isr.size() > 1)
+                .forEach(inSync::addAll);
+        return inSync.containsAll(followers) && Collections.disjoint(followers, behind(state, others));
     }
 
     Map<TopicPartition, Partition> led(ClusterState state) {
@@ -91,7 +119,7 @@ record LostFollowers(RunContext context, int leader) {
 
     /**
      * The state by which the gate judges the stop of this broker, with its lost followers back in the ISRs; empty if it has lost none. Those
-     * partitions are offline until the broker is back, and lose nothing. A topic that allows unclean elections would, so it stays as it is.
+     * partitions keep their committed records if the storage persists. A topic that allows unclean elections would not, so it stays as it is.
      */
     Optional<ClusterState> forRepair(ClusterState state) {
         Set<Integer> lost = in(state);

@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -31,10 +32,6 @@ record LostQuorum(RunContext context) {
     private static final Pattern CONNECTION_KEY = Pattern.compile(
             "ssl\\.|sasl\\.|listener|security|controller\\.|authorizer|super\\.users|\\.acl\\.|principal|connection|socket\\.");
 
-    static boolean isForward(Roll roll) {
-        return roll.purpose() == Roll.Purpose.RESTART || roll.purpose() == Roll.Purpose.BINARIES;
-    }
-
     /** The controllers that have the run's settings, and can be restored. A combined node still serves clients, so its change must concern connections. */
     List<NodeStep> suspects(Roll roll) {
         return roll.steps().stream()
@@ -57,7 +54,10 @@ record LostQuorum(RunContext context) {
 
     /** Ends a roll that would wait in vain. A quorum of one or two is expected to be lost while a voter restarts. */
     void endIfLost(Roll roll, List<NodeStep> restarting) {
-        if (isForward(roll) && controllers().size() > 2 && !restarting.containsAll(suspects(roll)) && persists()) {
+        if (NodeUpdate.isForward(roll)
+                && controllers().size() > 2
+                && !restarting.containsAll(suspects(roll))
+                && persists()) {
             throw new RunStoppedException(Outcome.BLOCKED, REASON);
         }
     }

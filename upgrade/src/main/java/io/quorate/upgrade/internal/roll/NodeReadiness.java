@@ -142,7 +142,7 @@ final class NodeReadiness {
 
         private void report(List<NodeStep> steps, Poll poll) {
             StringBuilder text = new StringBuilder(
-                    "Still waiting for " + Text.named("node", NodeRoller.ids(steps)) + " to rejoin after "
+                    "Still waiting for " + Text.named("node", NodeSteps.ids(steps)) + " to rejoin after "
                             + Text.duration(total.elapsed()) + ": " + Text.clauses(poll.missing(), 3) + ".");
             steps.forEach(step -> text.append(steps.size() == 1 ? " " : " Node " + step.nodeId() + ": ")
                     .append(ServerLog.explain(context.lifecycle(), step.nodeId())));
@@ -164,7 +164,7 @@ final class NodeReadiness {
             isRefused = poll.access() == Access.REFUSED;
             if (isRefused && !context.update().restores(roll) && refused.hasLasted(LOGIN_GRACE)) {
                 List<String> reasons = new ArrayList<>();
-                reasons.add("Clients cannot use " + Text.named("node", NodeRoller.ids(steps)) + " after the restart.");
+                reasons.add("Clients cannot use " + Text.named("node", NodeSteps.ids(steps)) + " after the restart.");
                 poll.missing().forEach(what -> reasons.add(what + "."));
                 if (roll.version().isPresent()
                         || steps.stream()
@@ -294,7 +294,7 @@ final class NodeReadiness {
     /** A running node that was seen not to join is reverted only if the roll changed its settings, and if it can be stopped safely. */
     private RuntimeException late(List<NodeStep> steps, Poll poll, boolean isBlind) {
         List<String> missing = poll.missing();
-        Set<Integer> ids = NodeRoller.ids(steps);
+        Set<Integer> ids = NodeSteps.ids(steps);
         List<String> reasons = new ArrayList<>();
         reasons.add("Timed out waiting for " + Text.named("node", ids) + " to rejoin the cluster: "
                 + (isBlind ? "the cluster could not be read for " : "no progress for ")

@@ -78,10 +78,14 @@ final class NodeRestart {
 
     /** Records which process is going to be stopped. */
     void intend() {
+        intend(Map.of());
+    }
+
+    void intend(Map<String, String> marks) {
         NodeStatus status = knownStatus(context, nodeId);
         context.update().prepare(context, nodeId, roll);
-        Map<String, String> values =
-                new TreeMap<>(Map.of("startId", status.startId().orElse("")));
+        Map<String, String> values = new TreeMap<>(marks);
+        values.put("startId", status.startId().orElse(""));
         if (status.isRunning() && new Denials(context, roll).isAdmittedBeforeNewSettings(nodeId)) {
             values.put(Denials.ADMITTED, "true");
         }
@@ -133,10 +137,12 @@ final class NodeRestart {
     private boolean mayStillStop() {
         try {
             RunClaims.require(claim);
-            return new PreStopCheck(context, new RecentPolls(context))
-                    .check(Set.of(nodeId))
-                    .verdict()
-                    .isSafe();
+            PreStopCheck.LastPoll last = new PreStopCheck(context, new RecentPolls(context)).check(Set.of(nodeId));
+            return last.verdict().isSafe()
+                    && !last.isRepair()
+                    && new StorageCheck(context, nodeId)
+                            .obstacle(StorageCheck.Basis.GATE)
+                            .isEmpty();
         } catch (RunStoppedException e) {
             return false;
         }

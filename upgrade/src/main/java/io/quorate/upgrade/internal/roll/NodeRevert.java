@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
@@ -37,9 +38,9 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             for (List<NodeStep> failed = failure.steps(); !failed.isEmpty(); failed = exited(wave, handled)) {
                 failed.forEach(step -> context.tracker()
                         .failed(step.nodeId(), failure.reasons().get(0)));
-                handled.addAll(NodeRoller.ids(failed));
+                handled.addAll(NodeSteps.ids(failed));
                 List<NodeStep> steps = failed;
-                back.ifPresent(found -> revert(roll, found, steps, reasons));
+                back.ifPresent(found -> revert(roll, found, steps, reasons, Basis.OWN_REPAIR));
             }
         } catch (RunStoppedException stopped) {
             reasons.addAll(stopped.reasons());
@@ -65,8 +66,8 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             return;
         }
         context.tracker().phase(RunPhase.ROLLING_BACK, "nodes that refuse this client");
-        context.tracker().begin(NodeRoller.ids(back.steps()), Set.of());
-        new RunClaims(context).recover(NodeRoller.ids(updated), () -> revertLocked(back, updated));
+        context.tracker().begin(NodeSteps.ids(back.steps()), Set.of());
+        new RunClaims(context).recover(NodeSteps.ids(updated), () -> revertLocked(back, updated));
     }
 
     /** Returns why a blocked roll ends, after restoring every changed controller if the quorum is lost or has failed to elect one of them. */
@@ -88,7 +89,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             for (NodeStep step : rest) {
                 context.tracker().failed(step.nodeId(), "other nodes may be unable to connect to it");
                 new RunClaims(context).recover(Set.of(step.nodeId()), () -> {
-                    if (!revert(roll, back.get(), List.of(step), reasons)) {
+                    if (!revert(roll, back.get(), List.of(step), reasons, Basis.OWN_REPAIR)) {
                         throw new RunStoppedException(Outcome.BLOCKED, "Fix that, then call rollBack(plan).");
                     }
                 });
@@ -111,10 +112,13 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             return List.of();
         }
         Set<Integer> stopped = Set.copyOf(context.stoppedNodes());
+        Set<Integer> ephemeral = NodeSteps.ids(suspects);
+        ephemeral.removeIf(node -> new StorageCheck(context, node).discarded().isEmpty());
         suspects.sort(Comparator.comparing((NodeStep step) -> !stopped.contains(step.nodeId()))
+                .thenComparing(step -> ephemeral.contains(step.nodeId()))
                 .thenComparing(step -> step.role().isBroker()));
         List<NodeStep> restored = new ArrayList<>();
-        new RunClaims(context).recover(NodeRoller.ids(suspects), () -> {
+        new RunClaims(context).recover(NodeSteps.ids(suspects), () -> {
             try {
                 startInterrupted(quorum, back);
                 while (restored.size() < suspects.size() && quorum.persists()) {
@@ -122,6 +126,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
                         precondition.run();
                     }
                     NodeStep step = suspects.get(restored.size());
+                    new StorageCheck(context, step.nodeId()).require(Basis.NO_QUORUM);
                     context.tracker()
                             .warn("There is no active controller, so node " + step.nodeId()
                                     + " is restored without the checks before a stop.");
@@ -148,17 +153,18 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
     private void startInterrupted(LostQuorum quorum, Roll back) {
         Set<Integer> sound = context.journal().interrupted();
         sound.retainAll(quorum.controllers());
-        sound.removeAll(NodeRoller.ids(quorum.suspects(back)));
+        sound.removeAll(NodeSteps.ids(quorum.suspects(back)));
         sound.stream().filter(node -> context.status(node).isStopped()).forEach(node -> new HostWait(context, node)
                 .start());
     }
 
     private void revertLocked(Roll back, List<NodeStep> updated) {
         List<String> reasons = new ArrayList<>();
-        if (!revert(context.plan().rolls().get(0), back, updated, reasons)) {
-            reasons.add("Fix that, then repeat the call. If another node is gone for good, stop "
-                    + Text.named("node", NodeRoller.ids(updated))
-                    + " yourself first, which may take partitions offline: a stopped node is restored at once.");
+        if (!revert(context.plan().rolls().get(0), back, updated, reasons, Basis.REQUESTED_REPAIR)) {
+            reasons.add(
+                    "Fix that, then repeat the call. If another node is gone for good, stop "
+                            + Text.named("node", NodeSteps.ids(updated))
+                            + " yourself first, which may take partitions offline, and loses data that is not on persistent storage: a stopped node is restored at once.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }
@@ -185,7 +191,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
     }
 
     /** Returns false if the nodes could not be stopped, or did not rejoin. */
-    private boolean revert(Roll roll, Roll back, List<NodeStep> failed, List<String> reasons) {
+    private boolean revert(Roll roll, Roll back, List<NodeStep> failed, List<String> reasons, Basis bypass) {
         List<NodeStep> restorable = new ArrayList<>();
         for (NodeStep step : failed) {
             new HostWait(context, step.nodeId()).status("was not restored, and may have been left stopped");
@@ -195,7 +201,7 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
                 restorable.add(step);
             }
         }
-        Optional<String> unsafe = new RevertCheck(context, NodeRoller.ids(restorable)).obstacle();
+        Optional<String> unsafe = new RevertCheck(context, NodeSteps.ids(restorable)).obstacle(bypass);
         unsafe.ifPresent(reasons::add);
         List<NodeStep> reverted = new ArrayList<>();
         try {

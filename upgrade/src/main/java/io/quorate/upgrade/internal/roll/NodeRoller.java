@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import static io.quorate.upgrade.internal.roll.NodeSteps.ids;
+
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
+import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
+import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -33,7 +37,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ol>
  *   <li>{@link PreStopCheck}: several polls agree that the nodes may stop, the other nodes show {@link SignsOfLife}, and no topic is hidden.
- *   <li>The run claims the nodes, they pass the {@link NextStartCheck}, the journal records which processes will be stopped, and a last poll confirms the decision.
+ *   <li>The run claims the nodes, they pass the {@link StorageCheck} and the {@link NextStartCheck}, the journal records which processes will be stopped, and a last poll confirms the decision.
  *   <li>{@link NodeRestart}: stop, {@link PostStopCheck}, install and configure, start.
  *   <li>{@link NodeReadiness}: the new process is alive and in every ISR. If it cannot run, {@link NodeRevert} restores the node. It must report the new settings, and pass the {@link ClusterDefaultsCheck} and {@link ControllerCertificates}.
  *   <li>{@link PreferredLeaderElection}: the nodes lead their partitions again, and pass the {@link FollowerCheck}.
@@ -86,7 +90,7 @@ public final class NodeRoller {
         try {
             restartAll(skipped);
         } catch (RunStoppedException stopped) {
-            if (stopped.outcome() != Outcome.BLOCKED || !LostQuorum.isForward(roll)) {
+            if (stopped.outcome() != Outcome.BLOCKED || !NodeUpdate.isForward(roll)) {
                 throw stopped;
             }
             throw new NodeRevert(context, verifier.outOfSyncBefore())
@@ -135,6 +139,8 @@ public final class NodeRoller {
     private boolean restart(Wave wave, ClusterState state, HeldClaim claim) {
         Soak soak = pauses.soak(wave.steps(), Optional.of(state));
         wave.steps().forEach(step -> context.tracker().node(step.nodeId(), NodeStage.SELECTED, ""));
+        Basis basis = preStop.basis(state, wave.nodeIds());
+        wave.nodeIds().forEach(node -> new StorageCheck(context, node).require(basis));
         wave.steps().forEach(new NextStartCheck(context, roll)::beforeStop);
         wave.steps().forEach(new ClusterDefaultsCheck(context, roll)::beforeStop);
         logSizes.clear();
@@ -146,11 +152,14 @@ public final class NodeRoller {
         PreStopCheck.LastPoll last = preStop.check(wave.nodeIds());
         GateVerdict verdict = last.verdict();
         context.journal().gate(name + "/" + wave.nodeIds(), verdict.describe());
-        if (!verdict.isSafe()) {
+        if (!verdict.isSafe() || (last.isRepair() && basis == Basis.GATE)) {
             wave.steps().forEach(step -> context.tracker().node(step.nodeId(), NodeStage.WAITING, verdict.describe()));
             return false;
         }
         RunClaims.require(claim);
+        if (last.isRepair()) {
+            LostFollowers.warnOfRepair(context, wave.nodeIds());
+        }
         Instant began = context.time().now();
         election = certificates.deferred().isEmpty() ? Optional.empty() : Optional.of(last.exit());
         election.ifPresent(check -> check.watchElection(certificates.rejectionFromNow()));
@@ -244,17 +253,11 @@ public final class NodeRoller {
     private void requireSettings(NodeStep step) {
         List<String> reasons = new ArrayList<>(context.update().differences(context, step.nodeId(), roll));
         if (!reasons.isEmpty()) {
-            context.tracker().failed(step.nodeId(), reasons.get(0));
+
             reasons.add(
                     "No further nodes were restarted. Check that the lifecycle edits the file that Kafka reads, and that no --override"
                             + " argument or environment variable replaces the value. Then repeat the call, or call rollBack(plan).");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw FailedRestart.CHECK_AGAIN.end(context, roll, step, reasons.get(0), reasons);
         }
-    }
-
-    static Set<Integer> ids(List<NodeStep> steps) {
-        Set<Integer> ids = new TreeSet<>();
-        steps.forEach(step -> ids.add(step.nodeId()));
-        return ids;
     }
 }

@@ -6,9 +6,11 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.GateReason;
@@ -22,7 +24,9 @@ import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,6 +43,12 @@ final class PreStopCheck {
     private final RecentPolls recent;
     private final OwnMinIsr minIsr;
 
+    /** The nodes at which an earlier call ended. */
+    private final Set<Integer> interrupted;
+
+    /** For how long each broker has been seen without its followers. */
+    private final Map<Integer, Stopwatch> withoutFollowers = new HashMap<>();
+
     /** The quorum's epoch before the previous stop; empty if its leader was stopped, or nothing yet. */
     private Optional<Integer> expectedEpoch = Optional.empty();
 
@@ -47,6 +57,7 @@ final class PreStopCheck {
         this.gate = context.plan().gate();
         this.recent = recent;
         this.minIsr = new OwnMinIsr(context);
+        this.interrupted = context.journal().interrupted();
     }
 
     /** Nodes that may be stopped, and the poll that said so. */
@@ -177,13 +188,37 @@ final class PreStopCheck {
     private Optional<NextWave> repair(ClusterState state, Roll roll, Set<Integer> done) {
         return roll.steps().stream()
                 .filter(step -> !done.contains(step.nodeId()))
-                .flatMap(step -> new LostFollowers(context, step.nodeId())
-                        .forRepair(state).stream()
-                                .map(repaired -> gate.check(repaired, Set.of(step.nodeId()), Set.of()))
-                                .filter(GateVerdict::isSafe)
-                                .map(safe -> new NextWave(
-                                        Optional.of(new Wave(step.role(), Wave.Kind.REGULAR, List.of(step))), safe)))
+                .flatMap(step -> dueRepair(state, roll, step.nodeId()).stream()
+                        .map(repaired -> gate.check(repaired, Set.of(step.nodeId()), Set.of()))
+                        .filter(GateVerdict::isSafe)
+                        .map(safe -> new NextWave(
+                                Optional.of(new Wave(step.role(), Wave.Kind.REGULAR, List.of(step))), safe)))
                 .findFirst();
+    }
+
+    /** If no earlier call ended at this broker, its followers may be cut off only briefly, or for a cause that no restart removes. */
+    private Optional<ClusterState> dueRepair(ClusterState state, Roll roll, int node) {
+        Optional<ClusterState> repaired = new LostFollowers(context, node).forRepair(state);
+        if (repaired.isEmpty() || interrupted.contains(node)) {
+            withoutFollowers.remove(node);
+            return repaired;
+        }
+        Stopwatch lost = withoutFollowers.computeIfAbsent(node, any -> new Stopwatch(context.time()));
+        ReplicationSecurity security = ReplicationSecurity.of(context, roll, node);
+        boolean hasWaited = lost.hasLasted(security.shrinkTime())
+                || lost.hasLasted(context.settings().gateTimeout().dividedBy(2));
+        return repaired.filter(any -> hasWaited && security.mayAffectFollowers());
+    }
+
+    /** Whether an admitted wave has passed the gate, or is a repair. */
+    Basis basis(ClusterState state, Set<Integer> nodes) {
+        if (nodes.stream()
+                .allMatch(node ->
+                        new LostFollowers(context, node).forRepair(state).isEmpty())) {
+            return Basis.GATE;
+        }
+        boolean isRollback = context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
+        return isRollback || interrupted.containsAll(nodes) ? Basis.REQUESTED_REPAIR : Basis.OWN_REPAIR;
     }
 
     /** Polls agree on the nodes, and on who leads the quorum since when: one that elects again and again is not well. */
@@ -240,14 +275,15 @@ final class PreStopCheck {
                     .map(MetadataQuorum.Leadership::epoch);
             return new LastPoll(
                     new GateVerdict(reasons),
-                    isRepair ? PostStopCheck.open(context) : PostStopCheck.of(context, state, nodes));
+                    isRepair ? PostStopCheck.open(context) : PostStopCheck.of(context, state, nodes),
+                    isRepair);
         } catch (ClusterObservationException e) {
-            return new LastPoll(unseen(e), PostStopCheck.open(context));
+            return new LastPoll(unseen(e), PostStopCheck.open(context), false);
         }
     }
 
-    /** Whether nodes may be stopped, and how to tell afterwards what that took away. */
-    record LastPoll(GateVerdict verdict, PostStopCheck exit) {}
+    /** Whether nodes may be stopped, and how to tell afterwards what that took away. A repair counts lost followers as in sync. */
+    record LastPoll(GateVerdict verdict, PostStopCheck exit, boolean isRepair) {}
 
     private static GateVerdict unseen(ClusterObservationException e) {
         return new GateVerdict(List.of(GateReason.notObserved(e.gap())));

@@ -29,6 +29,12 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
     private static final String MAX_LAG = "replica.lag.time.max.ms";
     private static final Pattern WRONG_PASSWORD = Pattern.compile("invalid credentials|Invalid username or password");
 
+    private static final Pattern ACCESS_KEY = Pattern.compile(
+            "ssl\\.|sasl\\.|listener|advertised|security|authorizer|super\\.users|\\.acl\\.|principal|max\\.connection");
+
+    /** How long a shrunk ISR may take to reach the metadata. */
+    static final Duration PROPAGATION = Duration.ofSeconds(3);
+
     static ReplicationSecurity of(RunContext context, Roll roll, int leader) {
         return new ReplicationSecurity(
                 context,
@@ -91,6 +97,17 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
                         && WRONG_PASSWORD.matcher(lines.get(lines.size() - 1)).find())
                 .orElseGet(() ->
                         changedKeys().isEmpty() || changedKeys().stream().anyMatch(ReplicationSecurity::isLogin)));
+    }
+
+    /** The leader looks for lagging followers twice within {@code replica.lag.time.max.ms}. */
+    Duration shrinkTime() {
+        return maxLag().multipliedBy(3).dividedBy(2).plus(PROPAGATION);
+    }
+
+    /** Whether the roll changes the release, or a setting that decides whether followers can connect. */
+    boolean mayAffectFollowers() {
+        return context.plan().request().target().isPresent()
+                || changedKeys().stream().anyMatch(ACCESS_KEY.asPredicate());
     }
 
     private Set<String> changedKeys() {

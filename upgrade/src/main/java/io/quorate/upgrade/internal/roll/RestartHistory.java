@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -25,7 +26,7 @@ record RestartHistory(RunContext context, Roll roll) {
         Set<Integer> interrupted = context.journal().interrupted();
         if (PendingEdits.areFoundIn(context.plan().preflight())) {
             // The refusal to stop one node must not keep another down.
-            NodeRoller.ids(roll.steps()).stream()
+            NodeSteps.ids(roll.steps()).stream()
                     .filter(node -> context.status(node).isStopped())
                     .forEach(interrupted::add);
         }
@@ -71,9 +72,17 @@ record RestartHistory(RunContext context, Roll roll) {
     private boolean isStartedSince(NodeStep step, NodeStatus status) {
         Optional<String> stopped =
                 context.journal().intent(Action.STOP, key(step)).map(values -> values.getOrDefault("startId", ""));
-        return !status.startId().equals(stopped)
+        return (!status.startId().equals(stopped) || hasHealed(step))
                 && context.journal().isDone(Action.SWAP, key(step))
                 && runsAsWanted(status);
+    }
+
+    private boolean hasHealed(NodeStep step) {
+        return context.journal()
+                        .intent(Action.STOP, key(step))
+                        .orElse(Map.of())
+                        .containsKey(LostFollowers.IF_STILL_LOST)
+                && new LostFollowers(context, step.nodeId()).haveReturned();
     }
 
     private boolean runsAsWanted(NodeStatus status) {

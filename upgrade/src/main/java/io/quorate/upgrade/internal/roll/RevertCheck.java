@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.GateReason;
@@ -12,7 +13,8 @@ import java.util.Set;
 
 /**
  * Whether failed nodes that still run may be stopped to restore them. The gate decides, as for every stop. If the nodes keep the run's
- * client out and the cluster cannot be read without them, it is enough that the lifecycle reports every other node as running.
+ * client out and the cluster cannot be read without them, it is enough that the lifecycle reports every other node as running. In each case
+ * they must also pass the {@link StorageCheck}.
  */
 final class RevertCheck {
     /** How long the other brokers get to describe the cluster. */
@@ -23,6 +25,8 @@ final class RevertCheck {
     private final PreStopCheck preStop;
     private final Stopwatch waited;
     private boolean wasRead;
+    private boolean isRepair;
+    private boolean isBlind;
 
     RevertCheck(RunContext context, Set<Integer> nodes) {
         this.context = context;
@@ -31,11 +35,12 @@ final class RevertCheck {
         this.waited = new Stopwatch(context.time());
     }
 
-    /** Waits for at most the gate's timeout, and returns why they may not. */
-    Optional<String> obstacle() {
-        if (context.plan().nodeIds().size() == 1
-                || nodes.stream().allMatch(node -> context.status(node).isStopped())) {
+    /** Waits for at most the gate's timeout, and returns why they may not. {@code bypass} is the basis of a stop that the gate cannot judge. */
+    Optional<String> obstacle(Basis bypass) {
+        if (nodes.stream().allMatch(node -> context.status(node).isStopped())) {
             return Optional.empty();
+        } else if (context.plan().nodeIds().size() == 1) {
+            return storage(bypass);
         }
         Optional<String> obstacle = context.poller()
                 .until(
@@ -45,21 +50,35 @@ final class RevertCheck {
                                 || waited.hasLasted(context.settings().gateTimeout())
                                 || context.signals().isAborted())
                 .last()
-                .map(why -> "Could not restore " + Text.named("node", nodes) + ", because a stop is not safe: " + why);
+                .map(why -> "Could not restore " + Text.named("node", nodes) + ", because a stop is not safe: " + why)
+                .or(() -> storage(isRepair || isBlind ? bypass : Basis.GATE));
         waitingFor("");
-        return obstacle;
-    }
-
-    private Optional<String> poll() {
-        List<GateReason> reasons = preStop.check(nodes).verdict().reasons();
-        wasRead |= reasons.stream().noneMatch(reason -> reason.kind() == GateReason.Kind.NOT_OBSERVED);
-        boolean isOverdue = waited.hasLasted(UNREADABLE)
-                || waited.hasLasted(context.settings().gateTimeout());
-        if (!wasRead && isOverdue && areUnreachable() && othersRun()) {
+        if (obstacle.isEmpty() && isBlind) {
             context.tracker()
                     .warn(
                             "The cluster could not be read, so " + Text.named("node", nodes)
                                     + " will be stopped and restored without a check of the ISRs. Every other node is running.");
+        } else if (obstacle.isEmpty() && isRepair) {
+            LostFollowers.warnOfRepair(context, nodes);
+        }
+        return obstacle;
+    }
+
+    private Optional<String> storage(Basis basis) {
+        return nodes.stream()
+                .flatMap(node -> new StorageCheck(context, node).obstacle(basis).stream())
+                .findFirst();
+    }
+
+    private Optional<String> poll() {
+        PreStopCheck.LastPoll last = preStop.check(nodes);
+        isRepair = last.isRepair();
+        List<GateReason> reasons = last.verdict().reasons();
+        wasRead |= reasons.stream().noneMatch(reason -> reason.kind() == GateReason.Kind.NOT_OBSERVED);
+        boolean isOverdue = waited.hasLasted(UNREADABLE)
+                || waited.hasLasted(context.settings().gateTimeout());
+        if (!wasRead && isOverdue && areUnreachable() && othersRun()) {
+            isBlind = true;
             return Optional.empty();
         }
         Optional<String> first = reasons.stream().findFirst().map(GateReason::describe);

@@ -38,6 +38,29 @@ public interface NodeUpdate {
         return roll.purpose() == Roll.Purpose.BACK;
     }
 
+    /** Whether the roll is the reversible pass of an upgrade or a restart. A migration uses {@code RESTART} only inside a revert. */
+    static boolean isForward(Roll roll) {
+        return switch (roll.purpose()) {
+            case BINARIES, RESTART -> true;
+            case PROTOCOL, MESSAGE_FORMAT, MIGRATION_MODE, KRAFT_MODE, WITHOUT_ZOOKEEPER -> false;
+            case BACK, BACK_TO_MIGRATION_MODE, BACK_TO_ZOOKEEPER_MODE -> false;
+        };
+    }
+
+    /** Whether the roll is a pass of a rollback. Unlike {@link #restores}, that excludes a migration's {@code RESTART}. */
+    static boolean isRollback(Roll roll) {
+        return roll.purpose() == Roll.Purpose.BACK || leavesKraft(roll);
+    }
+
+    /** Whether the roll takes brokers back towards ZooKeeper. */
+    static boolean leavesKraft(Roll roll) {
+        return switch (roll.purpose()) {
+            case BACK_TO_MIGRATION_MODE, BACK_TO_ZOOKEEPER_MODE -> true;
+            case BINARIES, RESTART, BACK, PROTOCOL, MESSAGE_FORMAT -> false;
+            case MIGRATION_MODE, KRAFT_MODE, WITHOUT_ZOOKEEPER -> false;
+        };
+    }
+
     /** Whether the node may have what the run gives it. */
     default boolean isApplied(RunContext context, int nodeId) {
         return context.journal().isUpdated(nodeId);

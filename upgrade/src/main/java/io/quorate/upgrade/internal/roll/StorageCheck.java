@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.NextStart;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.PendingEdits;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides whether a running node may be stopped although it would return empty. Every restart and every repair asks it first. */
+public record StorageCheck(RunContext context, int node) {
+    /** Why the run may stop the node. */
+    enum Basis {
+        /** The gate allows it by the real ISRs and quorum. */
+        GATE,
+        /** A rollback or a repeated call bypasses the gate. */
+        REQUESTED_REPAIR,
+        /** The run bypasses the gate by its own decision. */
+        OWN_REPAIR,
+        /** There is no quorum, and so no gate. */
+        NO_QUORUM
+    }
+
+    /** The directories that a stop is known to discard. Needs no quorum. */
+    public Set<String> discarded() {
+        return storage().map(StorageCheck::discarded).orElse(Set.of());
+    }
+
+    private static Set<String> discarded(NextStart start) {
+        return directories(start).filter(start::isEphemeral).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    void require(Basis basis) {
+        obstacle(basis).ifPresent(reason -> {
+            throw new RunStoppedException(Outcome.BLOCKED, reason);
+        });
+    }
+
+    /** Returns why the node must keep running, and the way on. */
+    Optional<String> obstacle(Basis basis) {
+        NextStart storage = storage().orElse(null);
+        if (storage == null) {
+            return Optional.empty();
+        } else if (basis == Basis.GATE) {
+            return onlyCopy(storage, basis);
+        }
+        LostQuorum quorum = new LostQuorum(context);
+        boolean lacksQuorum = basis == Basis.NO_QUORUM || (quorum.controllers().contains(node) && quorum.isSeen());
+        if (basis == Basis.REQUESTED_REPAIR
+                && !lacksQuorum
+                && context.plan().request().overrides().containsKey(PreflightCheck.DATA_LOSS)) {
+            return isReadable() ? onlyCopy(storage, basis) : Optional.empty();
+        }
+        return Optional.of(
+                "Node " + node + " must not be stopped, because it has no persistent storage for "
+                        + Text.and(discarded(storage))
+                        + (lacksQuorum
+                                ? ", and cannot copy the metadata back without a quorum."
+                                : ", and may have the only complete copy of some records.")
+                        + " Check the network first. If its settings are wrong, save a copy of that data, correct the files in"
+                        + " place, and restart only the Kafka process, with the same data"
+                        + " (docs/upgrades/recovery.md#a-node-without-persistent-storage). Then repeat the call, or call rollBack(plan)."
+                        + (lacksQuorum
+                                ? ""
+                                : " With override(PreflightCheck.DATA_LOSS, reason) in the plan, either call stops it and loses those records."));
+    }
+
+    private boolean isReadable() {
+        return context.gateway().answers(node, SignsOfLife.PROBE)
+                && context.gateway().denial(node, SignsOfLife.PROBE).isEmpty();
+    }
+
+    private Optional<String> onlyCopy(NextStart storage, Basis basis) {
+        StartVerdict verdict = StartVerdict.beforeStop(
+                context,
+                new Roll(Roll.Purpose.RESTART, Optional.empty(), ConfigChange.NONE, List.of()),
+                node,
+                ConfigChange.NONE,
+                storage);
+        boolean isUnplanned =
+                basis != Basis.GATE || context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
+        if (isUnplanned ? verdict.isAcceptedUnseenBy(context.plan()) : verdict.isAcceptedBy(context.plan())) {
+            verdict.finding()
+                    .filter(any -> !PendingEdits.areFoundIn(context.plan().preflight()))
+                    .ifPresent(found -> context.tracker().warn(found.describe()));
+            return Optional.empty();
+        }
+        return Optional.of("Node " + node + " was not stopped, because its restart would lose records. "
+                + verdict.describeLosses(verdict.remedy())
+                + " Then repeat the call. An override needs a new plan of the same request, which continues this run.");
+    }
+
+    /** The directories of the running process, if one of them is known to be ephemeral. */
+    private Optional<NextStart> storage() {
+        return context.lifecycle()
+                .nextStart(node, PendingEdits.KEYS)
+                .value()
+                .map(next -> {
+                    Map<String, Optional<String>> loaded =
+                            context.plan().brokerIds().contains(node)
+                                            && context.gateway().answers(node, SignsOfLife.PROBE)
+                                    ? NextStartCheck.loaded(context, node, PendingEdits.KEYS)
+                                    : Map.of();
+                    NextStart running = loaded.isEmpty() ? next : PendingEdits.startWith(loaded);
+                    NextStart.Builder storage =
+                            NextStart.builder().unreadable(running.unreadable().keySet(), "it is not reported");
+                    running.settings().forEach(storage::setting);
+                    directories(running).filter(next::isEphemeral).forEach(storage::ephemeral);
+                    return storage.build();
+                })
+                .filter(storage ->
+                        !discarded(storage).isEmpty() && !context.status(node).isStopped());
+    }
+
+    private static Stream<String> directories(NextStart start) {
+        return Stream.concat(PendingEdits.logDirs(start).stream(), PendingEdits.metadataDir(start).stream());
+    }
+}
