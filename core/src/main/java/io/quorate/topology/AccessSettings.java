@@ -77,7 +77,12 @@ final class AccessSettings {
         if (listener.usesSasl()) {
             // To name another mechanism asks for a change. To name one of several does not.
             boolean dropsOthers = value(running, listener, MECHANISMS).contains(value(file, listener, MECHANISMS));
-            compare(listener, MECHANISMS, "who can log in (each mechanism also needs its JAAS config)", dropsOthers);
+            compare(
+                    listener,
+                    MECHANISMS,
+                    "who can log in (each mechanism that you declare also needs " + SecurityProperties.prefix(listener)
+                            + "MECHANISM.sasl.jaas.config)",
+                    dropsOthers);
         }
     }
 

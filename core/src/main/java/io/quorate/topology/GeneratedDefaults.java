@@ -16,6 +16,11 @@ final class GeneratedDefaults {
     private static final String UNCLEAN = "unclean.leader.election.enable";
     private static final Pattern BOUND = Pattern.compile("://(?!0\\.0\\.0\\.0:|\\[::]:)([^,\\s]+):\\d+");
 
+    private static final Pattern PROVIDER = Pattern.compile("config\\.providers\\.([^.]+)\\.class");
+    private static final String PASSWORDS =
+            " Unless its password is the one in the file " + TopologySecurity.STORE_PASSWORD
+                    + ", also declare ssl.keystore.password, ssl.key.password and ssl.truststore.password.";
+
     private GeneratedDefaults() {}
 
     /** Finds the declarations that have no effect. The files stay as they are, because running clusters depend on them. */
@@ -67,9 +72,20 @@ final class GeneratedDefaults {
                     || AccessSettings.DEFAULTS.keySet().stream().anyMatch(key::endsWith);
             if (!isJudgedElsewhere && !TopologyComparison.same(was, now)) {
                 warnings.add("The new files have " + key + "=" + now + ". To keep what runs, declare "
-                        + Remedies.property(key, key.equals("config.providers") ? withProvider(was, now) : was) + ".");
+                        + Remedies.property(key, key.equals("config.providers") ? withProvider(was, now) : was) + "."
+                        + (key.endsWith("store.location") ? PASSWORDS : ""));
             }
         });
+        // Before Kafka 4.2, only the key of its class reveals a provider.
+        String providers = after.nodeProperties(node.nodeId()).get("config.providers");
+        former.unknownKeys().stream()
+                .sorted()
+                .flatMap(key -> PROVIDER.matcher(key).results())
+                .filter(own -> providers != null
+                        && !withProvider(providers, own.group(1)).equals(providers))
+                .forEach(own -> warnings.add("The new files lack the config provider " + own.group(1)
+                        + ". If a setting refers to it, declare " + own.group() + ", and config.providers with it and "
+                        + providers + "."));
         BOUND.matcher(former.properties().getOrDefault("listeners", ""))
                 .results()
                 .findFirst()
@@ -80,9 +96,8 @@ final class GeneratedDefaults {
         return warnings;
     }
 
-    /** The generated passwords need the generated provider. */
-    private static String withProvider(String providers, String generated) {
-        return List.of(providers.split("\\s*,\\s*", -1)).contains(generated) ? providers : providers + "," + generated;
+    private static String withProvider(String providers, String added) {
+        return List.of(providers.split("\\s*,\\s*", -1)).contains(added) ? providers : providers + "," + added;
     }
 
     /** Names the topic defaults that the new files turn off or lower, with one declaration that keeps them all. */
@@ -112,10 +127,11 @@ final class GeneratedDefaults {
         String topics = kept.get("default.replication.factor") + ", " + kept.get("min.insync.replicas");
         String internal = highest(kept, "(?!default).*replication.factor") + ", " + highest(kept, ".*min.isr");
         boolean unclean = Boolean.parseBoolean(kept.get(UNCLEAN));
-        String creation = "TopicCreation." + (Boolean.parseBoolean(kept.get(AUTO_CREATE)) ? "AUTOMATIC" : "EXPLICIT");
+        String creation =
+                "Durability.TopicCreation." + (Boolean.parseBoolean(kept.get(AUTO_CREATE)) ? "AUTOMATIC" : "EXPLICIT");
         String declaration = topics.equals(internal) && !unclean
                 ? "Durability.of(" + topics + ").withTopicCreation(" + creation + ")"
-                : "new Durability(" + topics + ", " + internal + ", UncleanElection."
+                : "new Durability(" + topics + ", " + internal + ", Durability.UncleanElection."
                         + (unclean ? "ALLOWED, " : "REFUSED, ") + creation + ", Optional.empty())";
         return List.of("The new files " + String.join(" and ", changes)
                 + (changes.contains("turn off " + AUTO_CREATE) ? ", so clients can use only topics that exist" : "")

@@ -6,16 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.access.AccessChanges;
+import io.quorate.architecture.ReleasedFile;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.Approval;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.Rejections;
+import io.quorate.internal.StoredJson;
 import io.quorate.policy.PolicyChanges;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -285,6 +291,19 @@ class RiskByEffectTest {
             assertThatNoException().isThrownBy(() -> new PolicyChanges(now, none)
                     .requireSameAs(new PolicyChanges(ticket, none).toJson()));
         }
+    }
+
+    @Test
+    void aReleasedTicketHoldsForTheOtherBrokersDefault() throws IOException {
+        String ticket = ReleasedFile.of("0d1f6cfe/ticket-topics.json").text();
+        String subject = "retention.ms of topic ledger";
+        SortedMap<String, String> facts = new TreeMap<>(StoredJson.facts(ticket));
+        facts.put(subject, "3240000000 -> 86400000");
+
+        assertThat(new Approval()
+                        .fromDefaults(subject, List.of("2592000000", "3240000000"), "86400000")
+                        .differences(facts, ticket))
+                .isEmpty();
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.quorate.topology;
 import static io.quorate.topology.ObservedPredecessorTest.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.ConfigValue;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -120,6 +121,27 @@ class GeneratedDefaultsTest {
                 .contains("bindAddress(\"127.0.0.1\")");
         assertThat(advice(OPEN, OPEN, Map.of("listeners", "CLIENT://0.0.0.0:9092")))
                 .isEmpty();
+    }
+
+    @Test
+    void theAdviceNamesWhatBrokersDoNotReport() {
+        ConfigValue hidden = ConfigValue.hidden(ConfigValue.Source.STATIC_BROKER);
+        ClusterTopology live = running(
+                SECURE,
+                Map.of("ssl.keystore.location", "/own.p12"),
+                Set.of(),
+                Map.of(
+                        "config.providers.file.class",
+                        hidden,
+                        "config.providers.secrets.class",
+                        hidden,
+                        "allow.everyone.if.no.acl.found",
+                        hidden));
+
+        assertThat(SECURE.changeFrom(live).warnings())
+                .hasSize(3)
+                .asString()
+                .contains("ssl.key.password", "config provider file", "allow.everyone");
     }
 
     @Test

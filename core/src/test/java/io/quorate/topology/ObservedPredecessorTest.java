@@ -46,7 +46,7 @@ class ObservedPredecessorTest {
                 Map.of(key, new ConfigValue(value, ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT)));
     }
 
-    private static ClusterTopology running(
+    static ClusterTopology running(
             ClusterTopology topology,
             Map<String, String> further,
             Set<Integer> down,
