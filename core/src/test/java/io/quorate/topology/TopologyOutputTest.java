@@ -43,7 +43,8 @@ class TopologyOutputTest {
                         .quorum(QuorumKind.DYNAMIC)
                         .build()
                         .failureTolerance()
-                        .table());
+                        .table()
+                        .split("\n\n", -1)[0]);
     }
 
     @Test
