@@ -22,13 +22,13 @@ final class AgedTopics {
     private static final int PARTITIONS = 4;
 
     private final Admin admin;
-    private final String servers;
+    private final Map<String, Object> client;
     private final List<TopicPartition> kept = new ArrayList<>();
     private int checks;
 
-    AgedTopics(Admin admin, String servers) {
+    AgedTopics(Admin admin, Map<String, Object> client) {
         this.admin = admin;
-        this.servers = servers;
+        this.client = client;
     }
 
     void add(int days, int replicas) throws Exception {
@@ -49,8 +49,7 @@ final class AgedTopics {
                 .get();
         long time = System.currentTimeMillis() - Duration.ofDays(days).toMillis();
         List<TopicPartition> partitions = new ArrayList<>();
-        try (var producer = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer())) {
+        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < PARTITIONS; i++) {
                 producer.send(new ProducerRecord<>(topic, i, time, "key", "paid"))
                         .get();

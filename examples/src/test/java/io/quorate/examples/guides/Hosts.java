@@ -24,6 +24,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +51,7 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Map<Integer, Process> shells = new ConcurrentHashMap<>();
     private final Thread cleanUp = new Thread(this::killAll);
+    private Map<String, String> login = Map.of();
 
     Hosts(Path directory, String release, String startLine) throws IOException {
         this.directory = directory;
@@ -72,6 +76,7 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
                 #!/bin/sh
                 exec "$JAVA" -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:-UsePerfData \\
                   -Duser.language=en -Duser.country=US -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \\
+                  -Dorg.slf4j.simpleLogger.log.org.apache.kafka.raft.internals.KRaftControlRecordStateMachine=info \\
                   -Dlog4j2.loggerContextFactory=org.apache.logging.log4j.simple.SimpleLoggerContextFactory %s "$@"
                 """.formatted(mainClass));
         assertThat(script.toFile().setExecutable(true)).isTrue();
@@ -286,12 +291,58 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
 
     void awaitBrokers(Integer... nodes) throws Exception {
         for (int each : nodes) {
-            try (Admin single = Admin.create(Map.of("bootstrap.servers", address(each)))) {
+            try (Admin single = Admin.create(client(each))) {
                 Await.until(() -> assertThat(single.describeCluster().nodes().get())
                         .map(Node::id)
                         .containsExactlyInAnyOrder(nodes));
             }
         }
+    }
+
+    /** Waits until these nodes vote with the disks that they have now. */
+    void awaitVoters(Admin admin, Integer... nodes) throws Exception {
+        List<String> disks = new ArrayList<>();
+        for (int id : nodes) {
+            disks.add(directoryId(id));
+        }
+        Await.until(() -> assertThat(
+                        admin.describeMetadataQuorum().quorumInfo().get().voters())
+                .map(voter -> voter.replicaDirectoryId().toString())
+                .containsExactlyInAnyOrderElementsOf(disks));
+    }
+
+    void loseDisks(int... nodes) throws IOException {
+        for (int id : nodes) {
+            kill(id);
+            Files.move(data(id), Files.createTempDirectory(directory, "lost").resolve("data"));
+        }
+    }
+
+    String directoryId(int id) throws IOException {
+        return Objects.requireNonNull(Hosts.parse(Files.readString(data(id).resolve("meta.properties")))
+                .get("directory.id"));
+    }
+
+    Path data(int id) {
+        return home(id).resolve("data");
+    }
+
+    void setDirectoryId(int id, String directoryId) throws IOException {
+        Path meta = data(id).resolve("meta.properties");
+        Files.writeString(meta, Files.readString(meta).replace(directoryId(id), directoryId));
+    }
+
+    /** Sets the security settings of all later clients. */
+    void logInWith(Map<String, String> settings) {
+        login = settings;
+    }
+
+    Map<String, Object> client(int... nodeIds) {
+        Map<String, Object> settings = new HashMap<>(login);
+        settings.put(
+                "bootstrap.servers",
+                Arrays.stream(nodeIds).mapToObj(this::address).collect(Collectors.joining(",")));
+        return settings;
     }
 
     void awaitControllerPorts(int... nodeIds) throws Exception {

@@ -20,16 +20,13 @@ import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.ClusterTopologyBuilder;
 import io.quorate.topology.QuorumKind;
 import io.quorate.upgrade.lifecycle.ConfigChange;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -129,12 +126,12 @@ class LostDisksIT {
                 .start()) {
             workload.awaitTraffic(LONG);
             for (int id = 1; id <= 3; id++) {
-                String lost = directoryId(id);
-                loseDisks(id);
+                String lost = hosts.directoryId(id);
+                hosts.loseDisks(id);
                 hosts.awaitBrokers(id % 3 + 1, (id + 1) % 3 + 1);
                 hosts.start(id);
                 awaitWhole(1, 2, 3);
-                assertThat(directoryId(id)).isNotEqualTo(lost);
+                assertThat(hosts.directoryId(id)).isNotEqualTo(lost);
                 workload.awaitTraffic(LONG);
             }
             assertThat(workload.stop(LONG)).isClean().acknowledgedAtLeast(100);
@@ -151,9 +148,10 @@ class LostDisksIT {
         int chosen = third % 3 + 1;
         int survivor = chosen % 3 + 1;
         hosts.kill(survivor);
-        loseDisks(chosen, third);
+        hosts.loseDisks(chosen, third);
 
-        hosts.run("LOG_DIR='" + data(survivor) + "'\n" + Guide.of("on-call").block("sh", "quorum-state"));
+        hosts.run(
+                "LOG_DIR='" + hosts.data(survivor) + "'\n" + Guide.of("on-call").block("sh", "quorum-state"));
         String printed = Files.readString(directory.resolve("output.log"));
         Matcher voter = Pattern.compile("\"voterId\":" + chosen + ",\"voterDirectoryId\":\"([^\"]+)")
                 .matcher(printed);
@@ -164,8 +162,7 @@ class LostDisksIT {
         assertNoQuorumOf(chosen, third);
         assertNoQuorumOf(chosen, survivor);
 
-        Path meta = data(chosen).resolve("meta.properties");
-        Files.writeString(meta, Files.readString(meta).replace(directoryId(chosen), voter.group(1)));
+        hosts.setDirectoryId(chosen, voter.group(1));
         String original = Files.readString(hosts.home(chosen).resolve("server.properties"));
         String listener = "CONTROLLER://" + controller(chosen);
         hosts.copySettings(
@@ -184,7 +181,7 @@ class LostDisksIT {
                 () -> assertThat(partitions(topics())).map(LostDisksIT::leader).containsOnly(survivor));
 
         hosts.start(third);
-        awaitVoters(1, 2, 3);
+        hosts.awaitVoters(admin, 1, 2, 3);
         hosts.stop(chosen);
         hosts.write(chosen, "server.properties", original);
         hosts.start(chosen);
@@ -215,7 +212,7 @@ class LostDisksIT {
 
         // As the guides warn.
         hosts.start(1);
-        awaitVoters(1, 2, 3, 4);
+        hosts.awaitVoters(admin, 1, 2, 3, 4);
     }
 
     /** Gives two nodes the time for several elections. */
@@ -238,7 +235,7 @@ class LostDisksIT {
 
     private void awaitWhole(Integer... nodes) throws Exception {
         hosts.awaitBrokers(nodes);
-        awaitVoters(nodes);
+        hosts.awaitVoters(admin, nodes);
         Await.until(() -> assertThat(partitions(topics()))
                 .allSatisfy(
                         partition -> assertThat(partition.isr()).map(Node::id).containsExactlyInAnyOrder(nodes)));
@@ -257,18 +254,6 @@ class LostDisksIT {
         }
     }
 
-    /** Waits until these nodes vote with the disks that they have now. */
-    private void awaitVoters(Integer... nodes) throws Exception {
-        List<String> disks = new ArrayList<>();
-        for (int id : nodes) {
-            disks.add(directoryId(id));
-        }
-        Await.until(() -> assertThat(
-                        admin.describeMetadataQuorum().quorumInfo().get().voters())
-                .map(voter -> voter.replicaDirectoryId().toString())
-                .containsExactlyInAnyOrderElementsOf(disks));
-    }
-
     private Set<String> topics() throws Exception {
         return admin.listTopics(new ListTopicsOptions().listInternal(true))
                 .names()
@@ -283,13 +268,6 @@ class LostDisksIT {
 
     private static int leader(TopicPartitionInfo partition) {
         return partition.leader() == null ? -1 : partition.leader().id();
-    }
-
-    private void loseDisks(int... nodes) throws IOException {
-        for (int id : nodes) {
-            hosts.kill(id);
-            Files.move(data(id), Files.createTempDirectory(directory, "lost").resolve("data"));
-        }
     }
 
     /** Runs a sample, which writes the properties of node 1 and prints its format command, for each of these nodes. */
@@ -311,15 +289,6 @@ class LostDisksIT {
                 .property("offsets.topic.num.partitions", "3");
         Arrays.stream(nodes).mapToObj(hosts::combined).forEach(builder::node);
         return builder.build();
-    }
-
-    private String directoryId(int id) throws IOException {
-        return Objects.requireNonNull(Hosts.parse(Files.readString(data(id).resolve("meta.properties")))
-                .get("directory.id"));
-    }
-
-    private Path data(int id) {
-        return hosts.home(id).resolve("data");
     }
 
     private String controller(int id) {
