@@ -63,6 +63,7 @@ abstract class GrowthFixture {
     String listener = "CLIENT";
     String protocol = "PLAINTEXT";
     String alsoDeclared = "";
+    String notCompared = "";
     String printed = "";
     private final List<AutoCloseable> opened = new ArrayList<>();
 
@@ -188,7 +189,7 @@ abstract class GrowthFixture {
         assertThat(change.topology().difference(quorate.observe()).differences())
                 .isEmpty();
         assertThat(change.topology().changeFrom(quorate.topology()).describe())
-                .isEqualTo("Cluster kafka already has this topology.");
+                .isEqualTo("Cluster kafka already has this topology." + notCompared);
     }
 
     void assertVoters(Integer... nodes) throws Exception {

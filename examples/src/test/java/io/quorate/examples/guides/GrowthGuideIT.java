@@ -100,7 +100,7 @@ class GrowthGuideIT extends GrowthFixture {
                 .isThrownBy(() -> assertThat(quorate.topology()).isNull())
                 .withMessageContainingAll("uses ZooKeeper", "durability plan");
         own.copyWithZooKeeper(2, 3);
-        growWithoutATopology(ConfigChange.of(own.replicationDefaults(), Set.of()));
+        growWithoutATopology(ConfigChange.of(own.replicationDefaultsBeforeKafka4(), Set.of()));
         raiseTheRetention();
         own.copyWithZooKeeper(4);
         fillAndRetireTheFourth();
@@ -111,7 +111,7 @@ class GrowthGuideIT extends GrowthFixture {
         release = "3.6.2";
         startTheFirstNode(() -> own.firstWithZooKeeper());
         own.copyWithZooKeeper(2, 3);
-        growWithoutATopology(ConfigChange.of(own.replicationDefaults(), Set.of()));
+        growWithoutATopology(ConfigChange.of(own.replicationDefaultsBeforeKafka4(), Set.of()));
 
         assertThat(printed).containsSubsequence("is not raised yet", "as the cluster default");
         assertNothingLost();
@@ -253,7 +253,6 @@ class GrowthGuideIT extends GrowthFixture {
         hosts.awaitBrokers(1, 2, 3, 4);
         moves.start(moves.plan(ReassignmentGoal.decommission(1))).await(RUN).requireSuccess();
         hosts.stop(1);
-        awaitSilenceOf(1);
         workload.awaitTraffic(LONG);
         moves.start(moves.plan(DurabilityPolicy.builder().retire(Set.of(1)).build()))
                 .await(RUN)

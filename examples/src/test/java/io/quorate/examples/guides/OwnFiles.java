@@ -62,13 +62,19 @@ record OwnFiles(Hosts hosts, Guide guide) {
     void copyWithZooKeeper(int... nodes) throws IOException {
         for (int id : nodes) {
             Map<String, String> settings = identity("broker.id", id, "");
-            settings.putAll(replicationDefaults());
+            settings.putAll(replicationDefaultsBeforeKafka4());
             hosts.copySettings(1, id, ConfigChange.of(settings, Set.of()));
             hosts.write(id, "format.sh", "");
         }
     }
 
-    Map<String, String> replicationDefaults() throws IOException {
+    Map<String, String> replicationDefaultsBeforeKafka4() throws IOException {
+        Map<String, String> defaults = new HashMap<>(replicationDefaults());
+        defaults.keySet().removeIf(key -> key.startsWith("share."));
+        return defaults;
+    }
+
+    private Map<String, String> replicationDefaults() throws IOException {
         return Hosts.parse(guide.blocks("properties").get(1));
     }
 

@@ -63,7 +63,6 @@ class SecuredGrowthIT extends GrowthFixture {
             assertVoters(1);
             assertAccessTo(2, 3);
         });
-        System.err.println(printed); // DBG
         hosts.awaitVoters(admin, 1, 2, 3);
         assertAccessTo(1, 2, 3);
 
@@ -75,6 +74,8 @@ class SecuredGrowthIT extends GrowthFixture {
 
     private void declareWhatTheRefusalAdvises() throws Exception {
         protocol = "SSL";
+        notCompared = "\nBrokers do not report super.users, so it was not compared."
+                + " To change it, use UpgradeRequest.restart().change(...).";
         alsoDeclared = """
         .listener(Listener.controller("CONTROLLER", 9093, SecurityProtocol.SSL))
         .security(io.quorate.topology.TopologySecurity.builder("%s").superUser("User:%s").build())
@@ -84,7 +85,6 @@ class SecuredGrowthIT extends GrowthFixture {
                                 + "results.add(\"accepted\"); } catch (IllegalArgumentException e) { results.add(e.getMessage()); }",
                         Map.of())
                 .get(0);
-        System.err.println(refusal); // DBG
         assertThat(refusal).contains("ssl.client.auth", "ssl.principal.mapping.rules");
         alsoDeclared += Pattern.compile("property\\(\"[^\"]+\", \"[^\"]*\"\\)")
                 .matcher(refusal)
