@@ -5,13 +5,13 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -54,11 +54,9 @@ record RegistrationReader(SocketFactory sockets, Duration timeout) {
 
     private static boolean usesSasl(ClusterState state) {
         return state.brokerConfigs().orElse(Map.of()).values().stream().anyMatch(configs -> {
-            String name = configs.value("controller.listener.names").orElse("").split(",", -1)[0];
-            String map = configs.value("listener.security.protocol.map").orElse("");
-            return ("," + map.replace(" ", ""))
-                    .toUpperCase(Locale.ROOT)
-                    .contains("," + name.strip().toUpperCase(Locale.ROOT) + ":SASL_");
+            String names = configs.value(BrokerListeners.CONTROLLERS).orElse("");
+            String map = configs.value(BrokerListeners.PROTOCOLS).orElse("");
+            return BrokerListeners.protocol(map, names).orElse("").startsWith("SASL_");
         });
     }
 

@@ -12,6 +12,7 @@ import io.quorate.internal.ThreadCounts;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.internal.BrokerListeners;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.PinRules;
@@ -267,9 +268,9 @@ final class EffectChecks {
     }
 
     private static boolean hasPlaintextControllers(RestartedSettings.Broker broker) {
-        String listener = value(broker, "controller.listener.names").replaceFirst(",.*", "");
-        return !listener.isEmpty()
-                && value(broker, "listener.security.protocol.map").contains(listener + ":PLAINTEXT")
+        String map = value(broker, BrokerListeners.PROTOCOLS);
+        String names = value(broker, BrokerListeners.CONTROLLERS);
+        return BrokerListeners.protocol(map, names).orElse("").equals("PLAINTEXT")
                 && broker.before()
                         .at(ConfigValue.Source.STATIC_BROKER, "principal.builder.class")
                         .isEmpty();

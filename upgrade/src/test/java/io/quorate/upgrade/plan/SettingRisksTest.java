@@ -467,6 +467,12 @@ class SettingRisksTest {
         assertThat(plan(authorizer("User:admin")).describe()).contains("configs FAILED", "User:ANONYMOUS");
         assertThat(plan(authorizer("User:admin;User:ANONYMOUS")).describe())
                 .contains("configs WARNING", "every client without an ACL is denied");
+
+        Map.of("quorum : plaintext", "FAILED", "OLD_QUORUM:PLAINTEXT,QUORUM:SSL", "WARNING")
+                .forEach((map, severity) -> {
+                    settings.put("listener.security.protocol.map", List.of(new ConfigValue(map, Source.STATIC_BROKER)));
+                    assertThat(plan(authorizer("User:admin")).describe()).contains("configs " + severity);
+                });
     }
 
     private static UpgradeRequest.Builder authorizer(String superUsers) {

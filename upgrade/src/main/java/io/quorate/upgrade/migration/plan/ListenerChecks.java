@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
-import io.quorate.upgrade.migration.plan.internal.ListenerLists;
+import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ record ListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest reque
             List<String> keys = NAMING.stream()
                     .filter(key -> Optional.ofNullable(request.brokerSettings().get(key))
                             .or(() -> settings.value(key))
-                            .flatMap(value -> ListenerLists.entry(value, request.listener()))
+                            .filter(value -> BrokerListeners.contains(value, request.listener()))
                             .isPresent())
                     .toList();
             if (!keys.isEmpty()) {
@@ -30,9 +30,9 @@ record ListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequest reque
                         + String.join(" and ", keys));
             }
             settings.value("listener.security.protocol.map")
-                    .flatMap(map -> ListenerLists.entry(map, request.listener()))
-                    .filter(entry -> !entry.equalsIgnoreCase(request.listener() + ":" + request.protocol()))
-                    .ifPresent(entry -> found.add("broker " + node + " has " + entry
+                    .flatMap(map -> BrokerListeners.protocol(map, request.listener()))
+                    .filter(protocol -> !protocol.equalsIgnoreCase(request.protocol()))
+                    .ifPresent(protocol -> found.add("broker " + node + " has " + request.listener() + ":" + protocol
                             + " in listener.security.protocol.map, but the controllers are to use "
                             + request.protocol()));
         });

@@ -3,7 +3,7 @@ package io.quorate.upgrade.migration.plan;
 
 import io.quorate.cluster.Endpoint;
 import io.quorate.upgrade.lifecycle.ConfigChange;
-import io.quorate.upgrade.migration.plan.internal.ListenerLists;
+import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -167,7 +167,7 @@ public final class MigrationSettings {
     }
 
     private String protocolMap(String now) {
-        boolean isThere = ListenerLists.entry(now, request.listener()).isPresent();
+        boolean isThere = BrokerListeners.contains(now, request.listener());
         String own = request.listener() + ":" + request.protocol();
         return isThere ? now : now.isEmpty() ? own : now + "," + own;
     }

@@ -7,6 +7,7 @@ import io.quorate.internal.BrokerSettings;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A broker's listeners, by their names in upper case. */
@@ -29,6 +30,16 @@ public record BrokerListeners(BrokerSettings broker) {
                 .forEach(entry -> entries.put(
                         entry.replaceFirst(":.*", "").toUpperCase(Locale.ROOT), entry.replaceFirst("[^:]*", "")));
         return entries;
+    }
+
+    public static boolean contains(String list, String name) {
+        return parse(list).containsKey(name.toUpperCase(Locale.ROOT));
+    }
+
+    /** The protocol, in upper case, that a protocol map gives to the first of some listeners. */
+    public static Optional<String> protocol(String map, String names) {
+        Optional<String> entry = parse(names).keySet().stream().findFirst().map(parse(map)::get);
+        return entry.map(text -> text.replace(":", "").toUpperCase(Locale.ROOT));
     }
 
     public Map<String, String> entries(String key) {

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.migration.plan.internal;
 
 import io.quorate.upgrade.migration.plan.NodeSettings;
+import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,10 +33,8 @@ public final class InterBrokerAccess {
         this.given = controller;
         this.listener = given.getOrDefault("inter.broker.listener.name", "").strip();
         this.prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
-        String protocol = ListenerLists.entry(given.getOrDefault("listener.security.protocol.map", ""), listener)
-                .map(entry -> entry.substring(entry.indexOf(':') + 1))
-                .orElse(listener)
-                .toUpperCase(Locale.ROOT);
+        String protocol = BrokerListeners.protocol(given.getOrDefault(BrokerListeners.PROTOCOLS, ""), listener)
+                .orElse(listener.toUpperCase(Locale.ROOT));
         if (protocol.startsWith("SASL")) {
             sasl();
         }
@@ -137,6 +136,6 @@ public final class InterBrokerAccess {
 
     /** A config provider's value is unknown. */
     private static boolean includes(String list, String mechanism) {
-        return list.contains("${") || ListenerLists.entry(list, mechanism).isPresent();
+        return list.contains("${") || BrokerListeners.contains(list, mechanism);
     }
 }
