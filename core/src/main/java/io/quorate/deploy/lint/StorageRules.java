@@ -125,7 +125,8 @@ final class StorageRules implements Rules {
     private static boolean isHidden(KafkaNode node, String dir, Mount mount) {
         String own = node.image.facts.text("volume");
         boolean below = dir.equals(own) || dir.startsWith(own + "/");
-        return !own.isEmpty() && below && own.startsWith(mount.path().replaceAll("/$", "") + "/");
+        boolean declared = !own.isEmpty() && !node.image.name.isOf(node.image.facts.text("volume.except"));
+        return declared && below && own.startsWith(mount.path().replaceAll("/$", "") + "/");
     }
 
     private static boolean isPod(KafkaNode node) {

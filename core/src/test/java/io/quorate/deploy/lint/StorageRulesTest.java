@@ -72,6 +72,8 @@ class StorageRulesTest {
                 .containsExactly(
                         "the image declares a volume at /var/lib/kafka/data, which hides the one at /var/lib/kafka:"
                                 + " records are lost after docker compose down (kafka-2)");
+        assertThat(above.with("apache/kafka:", "apache/kafka-native:").saidBy(LintRule.K17))
+                .isEmpty();
         assertThat(above.with("KAFKA_LOG_DIRS: /var/lib/kafka/data", "KAFKA_LOG_DIRS: /var/lib/kafka/records")
                         .with("data-1:/var/lib/kafka/data", "data-1:/var/lib/kafka")
                         .with("data-3:/var/lib/kafka/data", "data-3:/var/lib/kafka")

@@ -57,24 +57,26 @@ record KafkaImage(String name) {
         return isApache() || isConfluent();
     }
 
+    /** Whether owner and tag are the vendor's, in any registry. Another build may set variables with {@code ENV}. */
+    boolean isVendorsBuild() {
+        return name.matches("(.*/)?(apache|confluentinc)/[\\w-]+(:[\\d.]+|:latest)?(@.*)?");
+    }
+
+    boolean declaresDataVolume() {
+        return isKnown() && !name.contains("apache/kafka-native");
+    }
+
     /** The defaults for storage, topics and groups that its start script adds to the variables. */
     Map<String, String> defaults() {
-        if (!isConfluent()) {
-            return Map.of();
+        if (isConfluent() && name.contains("confluent-local")) {
+            return Map.ofEntries(
+                    Map.entry("log.dirs", "/tmp/kraft-combined-logs"),
+                    Map.entry("offsets.topic.replication.factor", "1"),
+                    Map.entry("transaction.state.log.replication.factor", "1"),
+                    Map.entry("transaction.state.log.min.isr", "1"),
+                    Map.entry("group.initial.rebalance.delay.ms", "0"));
         }
-        return name.contains("confluent-local")
-                ? Map.of(
-                        "log.dirs",
-                        "/tmp/kraft-combined-logs",
-                        "offsets.topic.replication.factor",
-                        "1",
-                        "transaction.state.log.replication.factor",
-                        "1",
-                        "transaction.state.log.min.isr",
-                        "1",
-                        "group.initial.rebalance.delay.ms",
-                        "0")
-                : Map.of("log.dirs", "/var/lib/kafka/data");
+        return isConfluent() ? Map.of("log.dirs", "/var/lib/kafka/data") : Map.of();
     }
 
     /** Whether its entry point reads {@code KAFKA_*} variables as Kafka's own image does. */

@@ -4,6 +4,8 @@ package io.quorate.upgrade.lifecycle.kubernetes;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.FieldsV1;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
@@ -13,6 +15,7 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -42,6 +45,35 @@ record KafkaPod(Pod pod, String container) {
 
     Optional<Template> template() {
         return Template.of(pod.getSpec(), container);
+    }
+
+    /** Copies what webhooks put into this pod's {@code env}. Not {@code envFrom}: an injected Secret would hide real edits. */
+    void addInjectedVariables(Template next, Optional<String> revision) {
+        String own = pod.getMetadata().getLabels().get("controller-revision-hash");
+        Template present = template().orElse(next);
+        if (revision.isPresent() && revision.get().equals(own)) {
+            next.environment(present.environment());
+        } else if (isManaged("f:name")) {
+            // The API server records the fields of a new pod before webhooks run, so what they add has no manager.
+            Stream<EnvVar> added =
+                    present.environment().stream().filter(one -> !isManaged("f:env", named(one.getName())));
+            next.environment(Stream.concat(added, next.environment().stream()).toList());
+        }
+    }
+
+    /** Whether {@code managedFields} lists a field of the Kafka container. */
+    private boolean isManaged(String... field) {
+        Stream<?> found = pod.getMetadata().getManagedFields().stream()
+                .flatMap(entry -> Stream.ofNullable(entry.getFieldsV1()).map(FieldsV1::getAdditionalProperties));
+        for (String step : Stream.concat(Stream.of("f:spec", "f:containers", named(container)), Stream.of(field))
+                .toList()) {
+            found = found.map(fields -> fields instanceof Map<?, ?> map ? map.get(step) : null);
+        }
+        return found.anyMatch(Objects::nonNull);
+    }
+
+    private static String named(String name) {
+        return "k:{\"name\":\"" + name + "\"}";
     }
 
     boolean isDeleted() {

@@ -185,14 +185,13 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     /**
      * Reads the pod template and the ConfigMaps that it names. Settings that a Secret, a script or an unknown image may supply are unreadable.
      * A directory is persistent if the present and the next pod mount it from the same volume, and that volume outlives a pod. For a
-     * {@code hostPath} volume, this method assumes that the pod returns to the same machine.
+     * {@code hostPath} volume, this method assumes that the pod returns to the same machine. It also assumes that webhooks add the same variables again.
      */
     @Override
     public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
         try {
             NodeSet set = set(nodeId);
-            return Observed.present(
-                    configs.nextStart(set, nodeId, keys, pod(set, nodeId).flatMap(KafkaPod::template)));
+            return Observed.present(configs.nextStart(set, nodeId, keys, pod(set, nodeId)));
         } catch (KubernetesClientException | LifecycleException e) {
             return Observed.unavailable(
                     new Gap("next start of node " + nodeId, Gap.Kind.FAILED, String.valueOf(e.getMessage())));

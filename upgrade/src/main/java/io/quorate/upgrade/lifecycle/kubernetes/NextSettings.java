@@ -44,7 +44,7 @@ final class NextSettings {
         this.configMaps = configMaps;
     }
 
-    void read(String pod, Template running) {
+    void read(String pod, Optional<Template> running) {
         List<String> arguments = template.command().serverArguments();
         if (!arguments.isEmpty()) {
             file(withPodName(arguments.get(0), pod));
@@ -56,9 +56,11 @@ final class NextSettings {
         }
     }
 
-    private void imageScript(Template running) {
+    private void imageScript(Optional<Template> running) {
         KafkaImage image = new KafkaImage(template.image());
         image.defaults().forEach(this::set);
+        running.filter(any -> !image.isVendorsBuild())
+                .ifPresent(pod -> unreadable(pod::leavesToImage, "a custom build of the image may set the variable"));
         if (template.mountOf(Template.MOUNTED_FILE).isPresent() && !image.isConfluent()) {
             file(Template.MOUNTED_FILE);
         } else if (image.isApache()
@@ -72,7 +74,8 @@ final class NextSettings {
         if (!image.isKnown()) {
             // It may have defaults and ignore variables. An edited variable is judged as if it had been requested.
             unreadable(
-                    name -> template.lastVariable(name).equals(running.lastVariable(name)),
+                    name -> template.lastVariable(name)
+                            .equals(running.orElse(template).lastVariable(name)),
                     "the start script of the image is unknown");
         }
         unreadable(template.command()::maySet, "the command of the container may set the variable");

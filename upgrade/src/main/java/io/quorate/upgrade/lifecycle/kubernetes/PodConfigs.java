@@ -48,14 +48,15 @@ final class PodConfigs {
     }
 
     /** What the next pod would start with. Without a present pod, the storage is that of a pod from the template. */
-    NextStart nextStart(NodeSet set, int nodeId, Set<String> keys, Optional<Template> present) {
-        Template template = sets.template(set, nodeId);
+    NextStart nextStart(NodeSet set, int nodeId, Set<String> keys, Optional<KafkaPod> running) {
+        Optional<Template> present = running.flatMap(KafkaPod::template);
+        Template template = sets.nextPod(set, nodeId, running);
         String pod = set.pod(nodeId);
         NextStart.Builder start = NextStart.builder();
         sets.release(set, template.image()).ifPresent(start::release);
         Map<String, Optional<Map<String, String>>> read = new HashMap<>();
         new NextSettings(template, keys, start, name -> read.computeIfAbsent(name, any -> readableData(set, name)))
-                .read(pod, present.orElse(template));
+                .read(pod, present);
         PodStorage next = new PodStorage(template, pod, sets.claimTemplates(set, nodeId));
         present.map(now -> new PodStorage(now, pod, List.of())).orElse(next).compareWith(next, start);
         return start.build();

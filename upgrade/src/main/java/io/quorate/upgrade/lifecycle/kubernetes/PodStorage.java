@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param claims the names of the volume claim templates, which replace volumes of the same name
  */
 record PodStorage(Template template, String pod, List<String> claims) {
-    /** The images of Apache and Confluent declare a volume here. With containerd, it hides one that is mounted above it. */
+    /** Most known images declare a volume here. With containerd, it hides one that is mounted above it. */
     private static final String VOLUME_OF_IMAGE = "/var/lib/kafka/data";
 
     /** A directory is persistent if the next pod has it at the same place of the same volume. */
@@ -40,7 +40,7 @@ record PodStorage(Template template, String pod, List<String> claims) {
 
     private Optional<Place> place(String directory) {
         boolean mayBeHidden =
-                new KafkaImage(template.image()).isKnown() && Template.contains(VOLUME_OF_IMAGE, directory);
+                new KafkaImage(template.image()).declaresDataVolume() && Template.contains(VOLUME_OF_IMAGE, directory);
         return template.mountOf(directory)
                 .filter(mount -> !mayBeHidden || Template.contains(VOLUME_OF_IMAGE, mount.getMountPath()))
                 .flatMap(mount ->

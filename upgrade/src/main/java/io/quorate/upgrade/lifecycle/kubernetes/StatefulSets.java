@@ -14,6 +14,7 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,6 +45,18 @@ final class StatefulSets {
 
     Template template(NodeSet set, int nodeId) {
         return template(get(set, nodeId), set, nodeId);
+    }
+
+    /** The container of the pod that would replace the present one. */
+    Template nextPod(NodeSet set, int nodeId, Optional<KafkaPod> present) {
+        StatefulSet found = get(set, nodeId);
+        Template next = template(found, set, nodeId);
+        Optional<String> revision = Optional.ofNullable(found.getStatus())
+                .filter(status -> Objects.equals(
+                        status.getObservedGeneration(), found.getMetadata().getGeneration()))
+                .map(status -> status.getUpdateRevision());
+        present.ifPresent(pod -> pod.addInjectedVariables(next, revision));
+        return next;
     }
 
     List<String> claimTemplates(NodeSet set, int nodeId) {

@@ -139,6 +139,15 @@ final class Template {
         return container.getEnvFrom();
     }
 
+    /** Whether only the image can have set a variable. A ConfigMap or a Secret may have held it when the pod started. */
+    boolean leavesToImage(String name) {
+        return lastVariable(name).isEmpty()
+                && variableSources().stream().noneMatch(from -> name.startsWith(Objects.toString(from.getPrefix(), "")))
+                && mountOf(MOUNTED_FILE).isEmpty()
+                && command().runsImageScript()
+                && !command().maySet(name);
+    }
+
     /** Whether a pod made from the other one would be like this. */
     boolean isLike(Template other) {
         return image().equals(other.image()) && environment().equals(other.environment());

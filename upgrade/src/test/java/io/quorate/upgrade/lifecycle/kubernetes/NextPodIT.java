@@ -9,6 +9,8 @@ import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.mockwebserver.Context;
 import io.fabric8.mockwebserver.MockWebServer;
 import io.quorate.Quorate;
+import io.quorate.deploy.lint.ManifestLint;
+import io.quorate.internal.DataFile;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.upgrade.Upgrades;
@@ -22,6 +24,7 @@ import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -132,8 +135,7 @@ class NextPodIT {
 
         NextStart next = next();
 
-        assertThat(next.unreadable().containsKey(HOURS) ? "?" : next.settings().getOrDefault(HOURS, "unset"))
-                .isEqualTo(expected);
+        assertThat(hours()).isEqualTo(expected);
         assertThat(next.settings().keySet()).isSubsetOf(KEYS);
         assertThat(next.release()).contains(KafkaVersion.of("4.2.0"));
     }
@@ -152,6 +154,86 @@ class NextPodIT {
         assertThat(next().release()).isEmpty();
         assertThat(next().settings().get("log.dirs")).isEqualTo(logDir);
         assertThat(next().unreadable().containsKey("log.dirs")).isEqualTo(logDir == null);
+    }
+
+    /** The second column holds the container's managed fields, which are those that the pod got from its template. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            720   | f:name: {}                     | env: [LONG]     | env: [ROLES]
+            unset | f:name: {}, f:env: {NAMED: {}} | env: [LONG]     | env: [ROLES]
+            unset | f:image: {}                    | env: [LONG]     | env: [ROLES]
+            5     | f:name: {}                     | env: [LONG]     | env: [ROLES, SHORT]
+            unset | f:name: {}, f:env: {NAMED: {}} | env: [LONG], envFrom: [{secretRef: {name: a}}] | env: [ROLES]
+            """)
+    void tellsAnInjectedVariableFromARemovedOneAfterTheRunHasChangedTheTemplate(
+            String expected, String managed, String now, String then) {
+        files(Map.of("LOG_RETENTION_HOURS", "4"));
+        pod(
+                APACHE + ", " + expand(now),
+                "managedFields: [{fieldsV1: {f:spec: {f:containers: {'k:{\"name\":\"kafka\"}': {" + expand(managed)
+                        + "}}}}}]");
+        template(APACHE + ", " + expand(then));
+        lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("num.io.threads", "9"));
+
+        assertThat(hours()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, 1, 720", "b, 1, 5", "a, 0, 5"})
+    void takesTheVariablesOfAPodOfTheLatestRevision(String revision, long observed, String expected) {
+        pod(APACHE + expand(", env: [ROLES, LONG]"), "labels: {controller-revision-hash: a}");
+        template(APACHE + expand(", env: [ROLES, SHORT]"));
+        CLIENT.apps().statefulSets().inNamespace(namespace).withName("set").editStatus(set -> set.edit()
+                .withNewStatus()
+                .withUpdateRevision(revision)
+                .withObservedGeneration(observed)
+                .endStatus()
+                .build());
+
+        assertThat(hours()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ?     | own/cp-kafka:8.0.0             | env: []       | env: []
+            ?     | corp/apache/kafka:4.2.0-3      | env: [ROLES]  | env: [ROLES]
+            unset | corp/apache/kafka:4.2.0        | env: [ROLES]  | env: [ROLES]
+            unset | own/cp-kafka | env: [LONG]     | env: []
+            5     | own/cp-kafka | env: []         | env: [SHORT]
+            4     | own/cp-kafka | envFrom: [FILES] | envFrom: [FILES]
+            unset | own/cp-kafka | envFrom: [{configMapRef: {name: files}}] | envFrom: [{configMapRef: {name: files}}]
+            unset | own/cp-kafka | envFrom: [{secretRef: {name: a}}] | env: []
+            unset | own/cp-kafka | command: [/start.sh] | env: []
+            """)
+    void leavesToACustomBuildOnlyWhatNothingElseCanHaveSet(String expected, String image, String now, String then) {
+        files(Map.of("LOG_RETENTION_HOURS", "4"));
+        pod("image: '" + image + "', " + expand(now));
+        template("image: '" + image + "', " + expand(then));
+
+        assertThat(hours()).isEqualTo(expected);
+    }
+
+    @Test
+    void describesEachKnownImageAsTheLintDoes() {
+        Map<String, String> facts = DataFile.read(ManifestLint.class, "images.properties");
+        String data = "/var/lib/kafka/data";
+        for (String section : List.of("apache", "confluent", "local")) {
+            for (String image : facts.getOrDefault(section + ".images", "").split(" ", -1)) {
+                template("image: " + image + ", env: [" + ROLES
+                        + "], volumeMounts: [{name: data, mountPath: /var/lib/kafka}]");
+                NextStart next = lifecycle.nextStart(1, PendingEdits.KEYS).orElseThrow();
+
+                assertThat(next.isEphemeral(data))
+                        .as(image)
+                        .isEqualTo(data.equals(facts.get(section + ".volume"))
+                                && !image.equals(facts.get(section + ".volume.except")))
+                        .isEqualTo(!image.equals("apache/kafka-native"));
+                assertThat(PendingEdits.KEYS)
+                        .allSatisfy(key -> assertThat(next.settings().get(key))
+                                .as("%s of %s", key, image)
+                                .isEqualTo(facts.get(section + ".told." + key)));
+            }
+        }
     }
 
     @Test
@@ -254,6 +336,13 @@ class NextPodIT {
             pod(elsewhere);
             template(elsewhere);
             assertRefused(upgrades, PreflightCheck.DATA_LOSS, "only copy");
+
+            String custom = "image: own/cp-kafka, volumeMounts: [{name: bound, mountPath: '" + directory + "'}]";
+            pod(custom);
+            template(custom);
+            assertThat(restart(upgrades).preflight().findings()).noneMatch(PreflightFinding::blocks);
+            pod(custom + expand(", env: [LONG]"));
+            assertRefused(upgrades, PreflightCheck.DATA_LOSS, "orders");
         }
     }
 
@@ -277,15 +366,32 @@ class NextPodIT {
         return lifecycle.nextStart(1, KEYS).value().orElseThrow();
     }
 
+    private String hours() {
+        NextStart next = next();
+        return next.unreadable().containsKey(HOURS) ? "?" : next.settings().getOrDefault(HOURS, "unset");
+    }
+
+    private static String expand(String yaml) {
+        return yaml.replace("ROLES", ROLES)
+                .replace("LONG", "{name: VAR, value: '720'}")
+                .replace("SHORT", "{name: VAR, value: '5'}")
+                .replace("NAMED", "'k:{\"name\":\"VAR\"}'")
+                .replace("VAR", "KAFKA_LOG_RETENTION_HOURS")
+                .replace("FILES", "{prefix: KAFKA_, configMapRef: {name: files}}");
+    }
+
     private void files(Map<String, String> data) {
         apply("{apiVersion: v1, kind: ConfigMap, metadata: {name: files}, data: "
                 + CLIENT.getKubernetesSerialization().asJson(data) + "}");
     }
 
     private void pod(String container) {
-        apply(
-                "{apiVersion: v1, kind: Pod, metadata: {name: set-0}, status: {containerStatuses: [{name: kafka, state: {running: {}}}]}, "
-                        + spec(container) + "}");
+        pod(container, "labels: {}");
+    }
+
+    private void pod(String container, String metadata) {
+        apply("{apiVersion: v1, kind: Pod, metadata: {name: set-0, " + metadata
+                + "}, status: {containerStatuses: [{name: kafka, state: {running: {}}}]}, " + spec(container) + "}");
     }
 
     private void template(String container) {
