@@ -39,6 +39,7 @@ final class NextStartChecks {
     private final Map<String, Set<Integer>> notes = new LinkedHashMap<>();
     private final Set<String> advice = new LinkedHashSet<>();
     private boolean cannotStart;
+    private boolean cannotParse;
 
     /** Takes the settings with their pending edits. */
     NextStartChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
@@ -64,6 +65,16 @@ final class NextStartChecks {
                         node,
                         "also starts with the pending edits of its configuration (" + edit.describe() + ")",
                         "A rollback does not undo a pending edit."));
+        settings.nextStarts().forEach((node, next) -> {
+            for (String text : PendingEdits.unparsable(
+                    next,
+                    requested.change(node),
+                    request.target(),
+                    survey.versions().get(node))) {
+                cannotParse = true;
+                differs(node, text, PendingEdits.UNPARSABLE_REMEDY);
+            }
+        });
         storage.directories()
                 .forEach(
                         (node, dirs) -> differs(
@@ -79,6 +90,8 @@ final class NextStartChecks {
         }
         if (cannotStart && down.isEmpty()) {
             findings.impossible(PreflightCheck.NEXT_START, saw, String.join(" ", advice));
+        } else if (cannotParse && down.isEmpty()) {
+            findings.failed(PreflightCheck.NEXT_START, saw, String.join(" ", advice));
         } else if (!differences.isEmpty()) {
             findings.warning(PreflightCheck.NEXT_START, saw, String.join(" ", advice));
         } else if (!notes.isEmpty()) {

@@ -75,8 +75,8 @@ public enum PreflightCheck {
     CLIENT_BREAK,
     /**
      * The nodes would start with the static configuration, the release and the data that they have now. This check is reported only if
-     * something differs or could not be read. It blocks the plan only if a node's next release cannot read the metadata; a loss of records
-     * is reported under {@link #DATA_LOSS}.
+     * something differs or could not be read. It blocks the plan only if a node's next release cannot read the metadata, or cannot parse a
+     * value in the node's configuration. Only the latter can be overridden. A loss of records is reported under {@link #DATA_LOSS}.
      */
     NEXT_START;
 

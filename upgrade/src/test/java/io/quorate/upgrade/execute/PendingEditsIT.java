@@ -10,6 +10,7 @@ import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
@@ -59,6 +60,22 @@ class PendingEditsIT {
             }
             blind.start(plan).await(LIMIT).requireSuccess();
             records.assertKept();
+
+            var process = cluster.node(2).pid();
+            cluster.configure(2, Map.of("message.max.bytes", "10MB"), Set.of());
+            assertThat(reading.plan(restart).describe()).contains("next-start FAILED");
+            assertThat(reading.start(earlier).await(LIMIT).describe()).contains("BLOCKED", "expects an integer");
+            assertThat(cluster.node(2).pid()).isEqualTo(process);
+
+            // A broker that is down has its own limit, which its logs exceed by less than a segment.
+            cluster.stop(2);
+            cluster.configure(2, Map.of("message.max.bytes", "10485760", "log.retention.bytes", "10"), Set.of());
+            Upgrades fresh = Upgrades.of(quorate, new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
+            UpgradeRequest.Builder start = UpgradeRequest.restart().onlyNodes(Set.of(2));
+            Set.of(PreflightCheck.NODES, PreflightCheck.REPLICATION, PreflightCheck.QUORUM)
+                    .forEach(check -> start.override(check, "broker 2 is down"));
+            fresh.start(fresh.plan(start.build())).await(LIMIT).requireSuccess();
+            records.assertPresent();
         }
     }
 

@@ -83,7 +83,7 @@ class PendingEditsTest {
     }
 
     private UpgradePlan plan(UpgradeRequest.Builder request) {
-        EnumSet.complementOf(EnumSet.of(PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS))
+        EnumSet.complementOf(EnumSet.of(PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS, PreflightCheck.NEXT_START))
                 .forEach(check -> request.override(check, "simulated"));
         return UpgradePlanner.targeting(request.build()).plan(simulation.survey());
     }
@@ -170,7 +170,11 @@ class PendingEditsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"log.retention.hours, 300", "message.max.bytes, 10MB", "num.io.threads, 0", "log.segment.bytes, 2000000"
+    @CsvSource({
+        "log.retention.hours, 300",
+        "message.max.bytes, 10485760",
+        "num.io.threads, 0",
+        "log.segment.bytes, 2000000"
     })
     void anEditThatDeletesNothingIsShownAndVoidsNoTicket(String key, String value) {
         cluster.dynamic.put("cluster/log.segment.bytes", "3000000");
@@ -419,5 +423,49 @@ class PendingEditsTest {
         cluster.node(2).running = false;
         cluster.node(3).running = false;
         assertThat(plan().describe()).contains("controller 1 discards the only copy of the metadata");
+    }
+
+    @Test
+    void noBrokerIsStoppedForAnUnparsableValueUnlessItIsReplacedIgnoredOrOverridden() {
+        edit("message.max.bytes", "10MB");
+        assertThat(plan().isExecutable()).isFalse();
+        assertThat(plan(setting("message.max.bytes", "2000000")).isExecutable()).isTrue();
+
+        cluster.node(3).running = false;
+        assertThat(simulation.start(plan()).describe()).contains("BLOCKED", "was not stopped", "expects an integer");
+        assertThat(cluster.node(3).running).isTrue();
+        assertThat(cluster.rounds).isEmpty();
+        simulation
+                .start(plan(UpgradeRequest.restart().override(PreflightCheck.NEXT_START, "replaced")))
+                .throwIfFailed();
+
+        runWith(Map.of(HOURS, "720"));
+        edit("log.message.downconversion.enable", "no");
+        assertThat(plan().isExecutable()).isFalse();
+        simulation.start(plan(UpgradeRequest.to(Simulation.NEW))).throwIfFailed();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, true", "journal, false", "template, false"})
+    void aDownBrokersRetentionNeedsConsentOnlyWithEvidenceOfAnEdit(String evidence, boolean passes) {
+        if (evidence.equals("journal")) {
+            simulation.start(plan()).throwIfFailed();
+        }
+        cluster.node(1).files.put(HOURS, evidence.equals("template") ? "24" : "900");
+        cluster.node(3).files.put(HOURS, "24");
+        cluster.node(3).running = false;
+        var result = simulation.start(plan(UpgradeRequest.restart().onlyNodes(Set.of(3))));
+
+        assertThat(result.isSuccess()).isEqualTo(passes);
+        assertThat(result.describe()).contains("the other brokers", HOURS + "=24");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{{SIZE}}", "%SIZE%", "$SIZE", "MAX_SIZE"})
+    void aPlaceholderOnlyWarns(String placeholder) {
+        edit("message.max.bytes", placeholder);
+
+        assertThat(plan().describe()).contains("next-start WARNING");
+        simulation.start(plan()).throwIfFailed();
     }
 }

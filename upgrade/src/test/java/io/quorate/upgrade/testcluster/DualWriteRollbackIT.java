@@ -166,6 +166,29 @@ class DualWriteRollbackIT {
     }
 
     @Test
+    void keepsARetentionThatWasRaisedInTheFiles() throws Exception {
+        ZooKeeperMigration migration = new TestClusterMigration(cluster, nodes, 1).using(upgrades);
+        MigrationPlan plan = migration.plan();
+        migration.start(plan).await(LIMIT).requireSuccess();
+        for (int broker : List.of(1, 2)) {
+            cluster.configure(broker, Map.of("log.retention.hours", "720"), Set.of());
+        }
+        // The edit of broker 2 stays pending.
+        cluster.stop(1);
+        cluster.start(1);
+
+        UpgradeResult back = migration.rollBack(plan).await(LIMIT);
+
+        assertThat(back.describe()).contains("ROLLED_BACK", "keeps these values: set log.retention.hours=720");
+        for (String id : List.of("1", "2")) {
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, id);
+            assertThat(admin.describeConfigs(List.of(broker)).all().get().values())
+                    .extracting(config -> config.get("log.retention.hours").value())
+                    .containsExactly("720");
+        }
+    }
+
+    @Test
     void findsWhatBrokersInMigrationModeMissedWithAControllerDown() throws Exception {
         TestClusterMigration rehearsal = new TestClusterMigration(cluster, nodes, 3);
         CompletableFuture<UpgradeExecution> run = new CompletableFuture<>();

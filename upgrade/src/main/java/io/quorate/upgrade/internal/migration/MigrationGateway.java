@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
@@ -11,6 +12,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
+import io.quorate.upgrade.internal.run.ListenerCertificate;
 import io.quorate.upgrade.version.DetectedVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -172,5 +174,25 @@ final class MigrationGateway implements ClusterGateway {
     @Override
     public HeldClaim claim(Claims.Work work, Set<Integer> nodes, String purpose) {
         return brokers.claim(work, nodes, purpose);
+    }
+
+    @Override
+    public Map<String, String> overriddenSettings(int brokerId, Set<String> keys) {
+        return brokers.overriddenSettings(brokerId, keys);
+    }
+
+    @Override
+    public Observed<Set<TopicPartition>> futureReplicas(int brokerId) {
+        return brokers.futureReplicas(brokerId);
+    }
+
+    @Override
+    public Optional<ListenerCertificate> certificate(Endpoint listener) {
+        return brokers.certificate(listener);
+    }
+
+    @Override
+    public List<String> metricsSubscriptions() {
+        return brokers.metricsSubscriptions();
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.migration;
 
 import io.quorate.upgrade.internal.phase.ReadBack;
+import io.quorate.upgrade.internal.roll.RestoredFile;
 import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Gives a node the settings of its next phase. Its previous config is saved on the node first, for a revert or a rollback. */
@@ -49,7 +51,7 @@ final class MigrationUpdate implements NodeUpdate {
         BrokerLifecycle lifecycle = context.lifecycle();
         Fence fence = context.journal().fence();
         if (roll.purpose() == Roll.Purpose.RESTART) {
-            lifecycle.restoreSettings(fence, nodeId, savedBefore(context, purpose));
+            restore(context, nodeId, purpose);
             return;
         }
         if (roll.purpose() == purpose) {
@@ -152,9 +154,18 @@ final class MigrationUpdate implements NodeUpdate {
         return scope.zooKeeperConnect();
     }
 
-    private static void undo(RunContext context, int nodeId, Roll.Purpose forward, Supplier<ConfigChange> derived) {
+    private boolean restore(RunContext context, int nodeId, Roll.Purpose undone) {
+        // ZooKeeper and KRaft need different authorizers.
+        Set<String> own = new TreeSet<>(Set.of("authorizer.class.name"));
+        if (undone == Roll.Purpose.MIGRATION_MODE || undone == Roll.Purpose.BACK_TO_ZOOKEEPER_MODE) {
+            own.addAll(scope.plan().request().brokerSettings().keySet());
+        }
+        return new RestoredFile(context, nodeId).restore(savedBefore(context, undone), own, ConfigChange.NONE);
+    }
+
+    private void undo(RunContext context, int nodeId, Roll.Purpose forward, Supplier<ConfigChange> derived) {
         Fence fence = context.journal().fence();
-        if (context.lifecycle().restoreSettings(fence, nodeId, savedBefore(context, forward))) {
+        if (restore(context, nodeId, forward)) {
             return;
         }
         MigrationJournal journal = new MigrationJournal(context.journal());

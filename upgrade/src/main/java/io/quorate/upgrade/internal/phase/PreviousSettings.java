@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.upgrade.internal.roll.RestoredFile;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -12,7 +13,6 @@ import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,8 +131,7 @@ public record PreviousSettings(RunContext context, int nodeId) {
         boolean byKey = isComplete && context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
         boolean mayBeResolved = recorded().containsKey(RESOLVED);
         if (copy != null && !(byKey && !mayBeResolved && fitsEveryNode())) {
-            if (context.lifecycle().restoreSettings(fence, nodeId, copy)) {
-                overwritePendingEdits(fence);
+            if (new RestoredFile(context, nodeId).restore(copy, unknown(), known())) {
                 if (byKey && mayBeResolved) {
                     context.tracker()
                             .warn("Node " + nodeId + " uses config providers, so its whole configuration from before"
@@ -160,30 +159,6 @@ public record PreviousSettings(RunContext context, int nodeId) {
                             + " them. If one referred to a config provider, restore that reference yourself.");
         }
         obstacle().ifPresent(context.tracker()::warn);
-    }
-
-    /** The copy can hold an edit that the run's change replaced, and that was therefore never judged. */
-    private void overwritePendingEdits(Fence fence) {
-        ConfigChange previous = known();
-        Set<String> keys = Changes.keys(previous);
-        keys.retainAll(PendingEdits.KEYS);
-        if (keys.isEmpty()) {
-            return;
-        }
-        Map<String, Optional<String>> loaded = new TreeMap<>();
-        keys.forEach(key -> loaded.put(key, Optional.ofNullable(previous.set().get(key))));
-        Set<String> edited = context.lifecycle()
-                .nextStart(nodeId, keys)
-                .value()
-                .map(next -> Changes.keys(PendingEdits.between(loaded, next, ConfigChange.NONE)))
-                .orElse(Set.of());
-        if (!edited.isEmpty()) {
-            Map<String, String> set = new TreeMap<>(previous.set());
-            set.keySet().retainAll(edited);
-            Set<String> unset = new TreeSet<>(previous.unset());
-            unset.retainAll(edited);
-            context.lifecycle().applyConfig(fence, nodeId, ConfigChange.of(set, unset));
-        }
     }
 
     /** Pods may have reported different values for one variable of their template. Only the copy has the reference that gave them those. */

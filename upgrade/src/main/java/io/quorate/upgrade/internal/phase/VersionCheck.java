@@ -8,7 +8,6 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.MetadataSupport;
-import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -53,9 +52,7 @@ final class VersionCheck {
         plan.finalization().forEach(step -> levels.merge(step.feature(), step.toLevel(), Math::max));
         List<String> reasons = new ArrayList<>();
         for (int node : plan.nodeIds()) {
-            Optional<KafkaVersion> other = context.lifecycle()
-                    .nextStart(node, PendingEdits.KEYS)
-                    .value()
+            Optional<KafkaVersion> other = context.nextStart(node)
                     .flatMap(NextStart::release)
                     .filter(next -> !plan.request().target().equals(Optional.of(next)));
             other.flatMap(next -> plan.era() == Era.KRAFT

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -13,6 +14,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
@@ -33,8 +35,6 @@ import org.apache.kafka.common.KafkaException;
  */
 record NextStartCheck(RunContext context, Roll roll) {
 
-    private static final String START_ID = "startId";
-    private static final String UNREADABLE = "unreadable";
     private static final String RELEASE = "release";
 
     void beforeStop(NodeStep step) {
@@ -44,16 +44,11 @@ record NextStartCheck(RunContext context, Roll roll) {
             return;
         }
         Map<String, Optional<String>> expected = new TreeMap<>(step.role().isBroker() ? loaded(node) : Map.of());
-        NextStart next =
-                context.lifecycle().nextStart(node, PendingEdits.KEYS).value().orElse(null);
+        NextStart next = context.nextStart(node).orElse(null);
         if (next != null) {
             ConfigChange own = context.update().ownChange(context, node, roll);
             ConfigChange edit = PendingEdits.between(expected, next, own);
-            if (context.update().restores(roll) && roll.purpose() != Roll.Purpose.BACK) {
-                // The rollback of a migration replaces the whole file.
-                own = Changes.merge(edit, own);
-                edit = ConfigChange.NONE;
-            }
+            requireParsable(node, own, next);
             NextStart running = expected.isEmpty() ? next : PendingEdits.startWith(expected);
             boolean losesStorage = Stream.concat(
                             PendingEdits.logDirs(running).stream(), PendingEdits.metadataDir(running).stream())
@@ -64,10 +59,23 @@ record NextStartCheck(RunContext context, Roll roll) {
             if (!edit.isEmpty() || losesStorage || changesRelease) {
                 requireSafeStop(status, own, next);
             }
-            edit.set().forEach((key, value) -> expected.put(key, Optional.of(value)));
-            edit.unset().forEach(key -> expected.put(key, Optional.empty()));
+            Map<String, Optional<String>> edited = PendingEdits.values(next);
+            edited.keySet().retainAll(Changes.keys(edit));
+            expected.putAll(edited);
         }
         record(status, expected);
+    }
+
+    private void requireParsable(int node, ConfigChange own, NextStart next) {
+        List<String> found = PendingEdits.unparsable(
+                next, own, roll.version(), context.plan().versions().get(node));
+        if (!found.isEmpty() && !context.plan().request().overrides().containsKey(PreflightCheck.NEXT_START)) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    List.of(
+                            "Node " + node + " was not stopped: it " + Text.and(found) + ".",
+                            PendingEdits.UNPARSABLE_REMEDY + " Then repeat the call."));
+        }
     }
 
     private void requireSafeStop(NodeStatus status, ConfigChange own, NextStart next) {
@@ -84,7 +92,7 @@ record NextStartCheck(RunContext context, Roll roll) {
                             seen,
                             "Then repeat the call. An override needs a new plan of the same request, which continues this run."));
         }
-        if (verdict.finding().filter(PreflightFinding::blocks).isEmpty()) {
+        if (verdict.finding().stream().noneMatch(found -> found.severity() == PreflightFinding.Severity.IMPOSSIBLE)) {
             if (!PendingEdits.areFoundIn(context.plan().preflight()) && !seen.isEmpty()) {
                 context.tracker().warn(seen);
             }
@@ -120,27 +128,15 @@ record NextStartCheck(RunContext context, Roll roll) {
     /** Keeps an open record of an earlier process, because the present one may run with the edit that it is to reveal. */
     private void record(NodeStatus status, Map<String, Optional<String>> expected) {
         String startId = status.startId().orElse("");
-        if (expected.isEmpty()
-                || recorded(status.nodeId())
-                        .filter(open -> !startId.equals(open.get(START_ID)))
-                        .isPresent()) {
+        RecordedSettings recorded = RecordedSettings.expected(context, status.nodeId());
+        if (expected.isEmpty() || (recorded.isOpen() && !recorded.isOf(startId))) {
             return;
         }
-        record(status.nodeId(), startId, expected);
-    }
-
-    private void record(int node, String startId, Map<String, Optional<String>> expected) {
-        NextStart start = PendingEdits.startWith(expected);
-        Map<String, String> values = new TreeMap<>(start.settings());
-        values.put(UNREADABLE, String.join(",", start.unreadable().keySet()));
-        values.put(START_ID, startId);
-        context.journal().intend(Action.EXPECTED_SETTINGS, String.valueOf(node), values);
-    }
-
-    private Optional<Map<String, String>> recorded(int node) {
-        return context.journal()
-                .intent(Action.EXPECTED_SETTINGS, String.valueOf(node))
-                .filter(any -> !context.journal().isDone(Action.EXPECTED_SETTINGS, String.valueOf(node)));
+        recorded.write(startId, expected);
+        RecordedSettings saved = RecordedSettings.saved(context, status.nodeId());
+        if (!saved.isOpen() && context.update().givesSettings(context, status.nodeId(), roll)) {
+            saved.write("", expected);
+        }
     }
 
     /** Comes before the broker gets its leaders back, because followers delete what their leader has deleted. */
@@ -149,31 +145,38 @@ record NextStartCheck(RunContext context, Roll roll) {
         Map<String, Optional<String>> loaded = step.role().isBroker() ? loaded(node) : Map.of();
         if (loaded.isEmpty() && step.role().isBroker()) {
             context.tracker()
-                    .note("Not verified which settings broker " + node
+                    .report("Not verified which settings broker " + node
                             + " started with, because its configs could not be read");
         }
-        if (loaded.isEmpty() || context.journal().isDone(Action.EXPECTED_SETTINGS, String.valueOf(node))) {
+        RecordedSettings recorded = RecordedSettings.expected(context, node);
+        if (loaded.isEmpty() || recorded.isClosed()) {
             return;
         }
-        Optional<Map<String, String>> recorded = recorded(node);
-        Map<String, Optional<String>> expected =
-                recorded.map(NextStartCheck::parse).orElseGet(() -> ofOtherBrokers(node));
         ConfigChange own = context.update().ownChange(context, node, roll);
         NextStart started = PendingEdits.startWith(loaded);
+        Map<String, Optional<String>> expected = recorded.isOpen() ? recorded.read() : ofDownBroker(node, started, own);
         ConfigChange edit = PendingEdits.between(expected, started, own);
         if (!edit.isEmpty()) {
             String seen = "Broker " + node + " started with settings that "
-                    + (recorded.isPresent() ? "the plan could not see" : "the other brokers do not have") + " ("
+                    + (recorded.isOpen() ? "the plan could not see" : "the other brokers do not have") + " ("
                     + edit.describe() + ").";
             ConfigChange back = PendingEdits.between(loaded, PendingEdits.startWith(expected), own);
             StartVerdict verdict = StartVerdict.afterStart(context, roll, node, back, started);
             if (!verdict.isAcceptedUnseenBy(context.plan())) {
-                record(node, "", expected);
+                recorded.write("", expected);
+                // The edit may be in the saved file, which would otherwise overwrite the correction.
+                Map<String, Optional<String>> saved =
+                        RecordedSettings.saved(context, node).read();
+                PendingEdits.apply(edit, saved);
+                RecordedSettings.saved(context, node).write("", saved);
                 throw stop(node, seen, verdict);
             }
-            recorded.ifPresent(any -> context.tracker().warn(seen + " A rollback does not undo them."));
+            context.tracker().warn(seen + " A rollback does not undo them.");
         }
-        context.journal().done(Action.EXPECTED_SETTINGS, String.valueOf(node), Map.of());
+        if (!loaded.equals(expected)) {
+            recorded.write("", loaded);
+        }
+        recorded.close();
     }
 
     private RunStoppedException stop(int node, String seen, StartVerdict verdict) {
@@ -191,14 +194,38 @@ record NextStartCheck(RunContext context, Roll roll) {
                         "To accept the loss, set the new value on these topics, or plan again with override(PreflightCheck.DATA_LOSS, reason)."));
     }
 
-    private static Map<String, Optional<String>> parse(Map<String, String> recorded) {
-        Map<String, Optional<String>> values = new TreeMap<>();
-        PendingEdits.KEYS.forEach(key -> values.put(key, Optional.ofNullable(recorded.get(key))));
-        List.of(recorded.getOrDefault(UNREADABLE, "").split(",", -1)).forEach(values::remove);
-        return values;
+    /**
+     * A broker that was down may always have differed from the others. A difference counts as an edit only if an earlier run saw another
+     * value on this broker, or if the same edit is pending on another one.
+     */
+    private Map<String, Optional<String>> ofDownBroker(int node, NextStart started, ConfigChange own) {
+        Map<String, Optional<String>> shared = ofOtherBrokers(node);
+        shared.keySet().retainAll(Changes.keys(PendingEdits.between(shared, started, own)));
+        Map<String, Optional<String>> unexplained = new TreeMap<>(shared);
+        Map<String, Optional<String>> earlier =
+                RecordedSettings.expected(context, node).readOfAnyRun();
+        unexplained.keySet().removeAll(Changes.keys(PendingEdits.between(earlier, started, own)));
+        for (int other : context.plan().brokerIds()) {
+            if (other != node && !unexplained.isEmpty() && context.status(other).isRunning()) {
+                context.nextStart(other).map(PendingEdits::values).ifPresent(file -> {
+                    file.entrySet().retainAll(PendingEdits.values(started).entrySet());
+                    unexplained.keySet().removeAll(file.keySet());
+                });
+            }
+        }
+        if (!unexplained.isEmpty()) {
+            context.tracker()
+                    .warn(
+                            "Broker " + node + " was down, and differs from the other brokers ("
+                                    + PendingEdits.between(unexplained, started, own)
+                                            .describe()
+                                    + "). If that is a mistake, correct it at once, because a shorter retention deletes records.");
+        }
+        shared.keySet().removeAll(unexplained.keySet());
+        return shared;
     }
 
-    /** A broker that was down is expected to have the topic defaults that all others share. */
+    /** The topic defaults that all other brokers share. */
     private Map<String, Optional<String>> ofOtherBrokers(int node) {
         return RequiredReads.attempt(context.gateway()::brokerSettings).orElse(Map.of()).entrySet().stream()
                 .filter(other -> other.getKey() != node)
@@ -207,7 +234,7 @@ record NextStartCheck(RunContext context, Roll roll) {
                     shared.entrySet().retainAll(other.entrySet());
                     return shared;
                 })
-                .orElse(Map.of());
+                .orElseGet(TreeMap::new);
     }
 
     private Map<String, Optional<String>> loaded(int node) {

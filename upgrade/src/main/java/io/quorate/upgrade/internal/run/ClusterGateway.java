@@ -62,19 +62,13 @@ public interface ClusterGateway {
     }
 
     /** What a running broker's file says about these keys: empty if it does not set one. Omits values that Kafka does not disclose. */
-    default Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
-        return Map.of();
-    }
+    Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys);
 
     /** Those of the keys whose value in the broker's file is not in effect, each with what takes precedence. */
-    default Map<String, String> overriddenSettings(int brokerId, Set<String> keys) {
-        return Map.of();
-    }
+    Map<String, String> overriddenSettings(int brokerId, Set<String> keys);
 
     /** The configs of the online brokers, with synonyms. */
-    default Observed<Map<Integer, BrokerSettings>> brokerSettings() {
-        return Observed.present(Map.of());
-    }
+    Observed<Map<Integer, BrokerSettings>> brokerSettings();
 
     /** The keys of the dynamic configs, its own or the cluster's defaults, that a running broker does not use. */
     Observed<List<String>> ignoredDefaults(int brokerId);
@@ -87,17 +81,13 @@ public interface ClusterGateway {
     }
 
     /** By how many bytes the leaders' logs are larger than the replicas of this broker that are out of sync; empty if unknown. */
-    default OptionalLong bytesBehind(int brokerId, ClusterState state) {
-        return OptionalLong.empty();
-    }
+    OptionalLong bytesBehind(int brokerId, ClusterState state);
 
     /** The size of each of this broker's logs, which includes records above the high watermark; empty if unknown. */
     Optional<Map<TopicPartition, Long>> logSizes(int brokerId);
 
     /** The replicas that this broker is copying between its log dirs. */
-    default Observed<Set<TopicPartition>> futureReplicas(int brokerId) {
-        return Observed.of(Set.of(), List.of());
-    }
+    Observed<Set<TopicPartition>> futureReplicas(int brokerId);
 
     /** Whether this very broker answers a request, whatever the others still say of it. A failed login is no answer. */
     boolean answers(int brokerId);
@@ -108,19 +98,13 @@ public interface ClusterGateway {
     }
 
     /** The error, if the TLS handshake or the SASL authentication with this broker fails. */
-    default Optional<String> loginFailure(int brokerId, Duration limit) {
-        return Optional.empty();
-    }
+    Optional<String> loginFailure(int brokerId, Duration limit);
 
     /** The error, if this broker's authorizer does not let the run describe its configs. */
-    default Optional<String> denial(int brokerId, Duration limit) {
-        return Optional.empty();
-    }
+    Optional<String> denial(int brokerId, Duration limit);
 
     /** The certificate of a TLS listener; empty if it cannot be reached. */
-    default Optional<ListenerCertificate> certificate(Endpoint listener) {
-        return Optional.empty();
-    }
+    Optional<ListenerCertificate> certificate(Endpoint listener);
 
     /** Omits partitions that no longer exist. */
     Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions);
@@ -155,20 +139,14 @@ public interface ClusterGateway {
      * Proves that every broker follows the controller of now, by a topic with a replica on each: names those that do not yet. Only a
      * broker that uses ZooKeeper can be behind with that.
      */
-    default List<String> brokersNotFollowing(Set<Integer> brokerIds) {
-        return List.of();
-    }
+    List<String> brokersNotFollowing(Set<Integer> brokerIds);
 
     /** Takes the traces of that proof away. */
-    default void deleteProbeTopic() {}
+    void deleteProbeTopic();
 
     /** Claims nodes for the run, or the whole cluster if none is named. */
-    default HeldClaim claim(Claims.Work work, Set<Integer> nodes, String purpose) {
-        return HeldClaim.none();
-    }
+    HeldClaim claim(Claims.Work work, Set<Integer> nodes, String purpose);
 
     /** The client metrics subscriptions. Only a KRaft broker can list them. */
-    default List<String> metricsSubscriptions() {
-        return List.of();
-    }
+    List<String> metricsSubscriptions();
 }

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
 import java.time.Duration;
@@ -27,6 +31,7 @@ public record RunContext(
         RunSignals signals,
         ProgressTracker tracker) {
     private static final int SHOWN = 10;
+    private static final int READ_ATTEMPTS = 3;
 
     /** The same run with other nodes or another kind of update, as each step of a migration needs. */
     public RunContext with(UpgradePlan otherPlan, ClusterGateway otherGateway, NodeUpdate otherUpdate) {
@@ -61,6 +66,27 @@ public record RunContext(
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** What a node would start with; empty if unknown. A lasting failure, such as a missing line in sudoers, only warns. */
+    public Optional<NextStart> nextStart(int node) {
+        Observed<NextStart> next = signals.poller(
+                        (polls, elapsed) -> settings.polling().longest())
+                .maxPolls(READ_ATTEMPTS)
+                .until(
+                        "the next start of a node",
+                        () -> lifecycle.nextStart(node, PendingEdits.KEYS),
+                        read -> !hasFailed(read))
+                .last();
+        String warning = "Not verified what node " + node + " starts with: could not read ";
+        if (hasFailed(next) && tracker.warnings().stream().noneMatch(earlier -> earlier.startsWith(warning))) {
+            tracker.warn(warning + next.gaps().get(0).describe() + ".");
+        }
+        return next.value();
+    }
+
+    private static boolean hasFailed(Observed<?> read) {
+        return read.value().isEmpty() && read.gaps().stream().anyMatch(gap -> gap.kind() != Gap.Kind.UNSUPPORTED);
     }
 
     /** A poller with the intervals of this run. */

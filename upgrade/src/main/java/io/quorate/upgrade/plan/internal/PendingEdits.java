@@ -2,6 +2,7 @@
 package io.quorate.upgrade.plan.internal;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.BrokerKeys;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.InheritedConfigs;
 import io.quorate.internal.ThreadCounts;
@@ -11,6 +12,10 @@ import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
+import io.quorate.upgrade.version.DetectedVersion;
+import io.quorate.upgrade.version.KafkaVersion;
+import io.quorate.upgrade.version.ReleaseLine;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +23,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the edits of a broker's static configuration that take effect at its next start. */
 public final class PendingEdits {
@@ -42,6 +49,12 @@ public final class PendingEdits {
                             "transaction.max.timeout.ms"))
             .flatMap(Collection::stream)
             .collect(Collectors.toUnmodifiableSet());
+
+    public static final String UNPARSABLE_REMEDY =
+            "Correct the value in the file or manifest. If Kafka never sees it, plan again with override(PreflightCheck.NEXT_START, reason).";
+
+    /** What a start script may replace, such as {@code %SIZE%} or {@code MAX_SIZE}. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("[$%@#{<_].+|[A-Z]+_[A-Z0-9_]+|PLACEHOLDER");
 
     private PendingEdits() {}
 
@@ -74,6 +87,45 @@ public final class PendingEdits {
         set.keySet().removeAll(skipped);
         unset.removeAll(skipped);
         return ConfigChange.of(set, unset);
+    }
+
+    /** The values of a start that are readable and well-formed: empty if it does not set a key. */
+    public static Map<String, Optional<String>> values(NextStart start) {
+        Map<String, Optional<String>> values = new TreeMap<>();
+        for (String key : KEYS) {
+            Optional<String> value = Optional.ofNullable(start.settings().get(key));
+            if (!start.unreadable().containsKey(key)
+                    && value.flatMap(text -> BrokerKeys.complaint(key, text)).isEmpty()) {
+                values.put(key, value);
+            }
+        }
+        return values;
+    }
+
+    /** A clause for each value that Kafka would exit on, and that the run's own change does not overwrite. */
+    public static List<String> unparsable(
+            NextStart next, ConfigChange own, Optional<KafkaVersion> target, @Nullable DetectedVersion running) {
+        Optional<ReleaseLine> release = target.or(next::release)
+                .map(KafkaVersion::line)
+                .or(() -> Optional.ofNullable(running).flatMap(DetectedVersion::line));
+        List<String> found = new ArrayList<>();
+        next.settings().forEach((key, value) -> {
+            boolean isRead = release.stream().allMatch(line -> BrokerKeys.isKnown(key, line.major(), line.minor()));
+            if (isRead
+                    && !Changes.keys(own).contains(key)
+                    && !PLACEHOLDER.matcher(value).matches()) {
+                BrokerKeys.complaint(key, value)
+                        .ifPresent(type -> found.add(
+                                "cannot start with " + key + "=" + value + ", because Kafka expects " + type));
+            }
+        });
+        return found;
+    }
+
+    /** Writes a change into these values. */
+    public static void apply(ConfigChange change, Map<String, Optional<String>> values) {
+        change.set().forEach((key, value) -> values.put(key, Optional.of(value)));
+        change.unset().forEach(key -> values.put(key, Optional.empty()));
     }
 
     /** A start with exactly these values. A key that they omit is unreadable. */
