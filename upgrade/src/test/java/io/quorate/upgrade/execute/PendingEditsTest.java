@@ -210,6 +210,7 @@ class PendingEditsTest {
         assertThat(simulation.start(plan()).outcome()).isEqualTo(Outcome.BLOCKED);
         assertThat(cluster.node(1).starts).isOne();
 
+        cluster.losses.areExpected = true;
         simulation.start(consenting()).throwIfFailed();
         assertThat(cluster.rounds).hasSize(3);
     }
@@ -239,6 +240,7 @@ class PendingEditsTest {
                 .contains("BLOCKED", "Node 1 was not stopped", "Topics: t0");
         assertThat(cluster.node(1).starts).isOne();
 
+        cluster.losses.areExpected = true;
         simulation
                 .start(plan(UpgradeRequest.to(Simulation.NEW).override(PreflightCheck.DATA_LOSS, "archived")))
                 .throwIfFailed();
@@ -260,12 +262,14 @@ class PendingEditsTest {
         assertThat(cluster.rounds).isEmpty();
 
         edit(HOURS, "200");
+        cluster.losses.areExpected = true;
         simulation.start(stored).throwIfFailed();
     }
 
     @Test
     void anUnreadableEditStopsTheRunBeforeTheBrokerLeadsUntilItIsCorrected() {
         simulation.lifecycle().readsFiles = false;
+        cluster.losses.areExpected = true;
         edit(HOURS, "24");
         UpgradePlan plan = plan();
         assertThat(plan.describe()).contains("next-start PASSED", "too late");
@@ -286,6 +290,7 @@ class PendingEditsTest {
         simulation.lifecycle().readsFiles = false;
         edit(HOURS, "300");
         assertThat(simulation.start(plan()).throwIfFailed().describe()).contains(HOURS + "=300");
+        cluster.losses.areExpected = true;
         edit(HOURS, "24");
         assertThat(simulation.start(consenting()).throwIfFailed().describe()).contains(HOURS + "=24");
     }
@@ -309,6 +314,7 @@ class PendingEditsTest {
         assertThat(again.describe()).doesNotContain("next-start");
         assertThat(simulation.start(again).throwIfFailed().warnings()).isEmpty();
         cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(35)));
+        cluster.losses.areExpected = true; // a rollback undoes the run's own longer retention
         assertThat(simulation.rollBack(again).throwIfFailed().warnings()).isEmpty();
     }
 
@@ -346,6 +352,7 @@ class PendingEditsTest {
         edit(HOURS, "24");
         cluster.node(2).installed = TOO_OLD;
         cluster.node(3).files.put(HOURS, itsHours);
+        cluster.losses.areExpected = itsHours.equals("24");
         cluster.node(3).running = false;
 
         assertThat(simulation.start(plan()).describe())
@@ -454,6 +461,10 @@ class PendingEditsTest {
         cluster.node(1).files.put(HOURS, evidence.equals("template") ? "24" : "900");
         cluster.node(3).files.put(HOURS, "24");
         cluster.node(3).running = false;
+        if (passes) {
+            cluster.node(3).loaded.put(HOURS, "24");
+        }
+        cluster.losses.areExpected = !passes;
         var result = simulation.start(plan(UpgradeRequest.restart().onlyNodes(Set.of(3))));
 
         assertThat(result.isSuccess()).isEqualTo(passes);
