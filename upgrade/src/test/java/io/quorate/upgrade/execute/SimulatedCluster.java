@@ -18,7 +18,6 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.time.Time;
-import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
@@ -55,7 +54,7 @@ import org.apache.kafka.common.Uuid;
  * <p>It judges each stop by itself, knowing nothing of the gate that is being judged.
  */
 @CanIgnoreReturnValue
-final class SimulatedCluster implements ClusterGateway, Time {
+final class SimulatedCluster implements PartialGateway, Time {
     static final String ID = "simulated";
     private static final Instant EPOCH = Instant.parse("2026-11-21T00:00:00Z");
 

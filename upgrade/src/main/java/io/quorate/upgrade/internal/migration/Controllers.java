@@ -7,6 +7,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.internal.roll.NodeStop;
+import io.quorate.upgrade.internal.roll.StorageCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -99,6 +100,13 @@ final class Controllers {
 
     /** Leaves the settings that came from the brokers as they are, because a plan that was made during an outage may lack them. */
     void restartWithRequest() {
+        if (ids().stream()
+                .anyMatch(node -> !new StorageCheck(context, node).discarded().isEmpty())) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    "The controllers were not restarted, because their storage is not persistent, and they would stop together."
+                            + " Call rollBack(plan), and then migrate with the corrected request.");
+        }
         stop();
         for (int node : stopped()) {
             Set<String> derived = scope.plan().settings().controller(node).set().keySet();

@@ -9,6 +9,7 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.BrokerListeners;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Compares a restarted controller's certificate with that of the quorum's leader, because nobody calls a follower until the next election.
@@ -103,10 +103,9 @@ final class ControllerCertificates {
     private Optional<String> tlsListener(int broker) {
         Map<String, String> file = settings(broker, Set.of(NAMES, PROTOCOLS));
         String listener = file.getOrDefault(NAMES, "").split(",", -1)[0];
-        return Stream.of(file.getOrDefault(PROTOCOLS, "").split(",", -1))
-                .filter(entry -> entry.startsWith(listener + ":") && entry.endsWith("SSL"))
-                .findFirst()
-                .map(entry -> listener);
+        return BrokerListeners.protocol(file.getOrDefault(PROTOCOLS, ""), listener)
+                .filter(protocol -> protocol.endsWith("SSL"))
+                .map(any -> listener);
     }
 
     private boolean hasDefaultChecks(int broker, String listener) {

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -49,14 +48,11 @@ record NextStartCheck(RunContext context, Roll roll) {
             ConfigChange own = context.update().ownChange(context, node, roll);
             ConfigChange edit = PendingEdits.between(expected, next, own);
             requireParsable(node, own, next);
-            NextStart running = expected.isEmpty() ? next : PendingEdits.startWith(expected);
-            boolean losesStorage = Stream.concat(
-                            PendingEdits.logDirs(running).stream(), PendingEdits.metadataDir(running).stream())
-                    .anyMatch(next::isEphemeral);
+
             boolean changesRelease = roll.version().isEmpty()
                     && next.release().isPresent()
                     && !next.release().equals(status.version());
-            if (!edit.isEmpty() || losesStorage || changesRelease) {
+            if (!edit.isEmpty() || changesRelease) {
                 requireSafeStop(status, own, next);
             }
             Map<String, Optional<String>> edited = PendingEdits.values(next);
@@ -169,7 +165,7 @@ record NextStartCheck(RunContext context, Roll roll) {
                         RecordedSettings.saved(context, node).read();
                 PendingEdits.apply(edit, saved);
                 RecordedSettings.saved(context, node).write("", saved);
-                throw stop(node, seen, verdict);
+                throw stop(step, seen, verdict);
             }
             context.tracker().warn(seen + " A rollback does not undo them.");
         }
@@ -179,12 +175,12 @@ record NextStartCheck(RunContext context, Roll roll) {
         recorded.close();
     }
 
-    private RunStoppedException stop(int node, String seen, StartVerdict verdict) {
-        context.tracker().failed(node, "started with settings that delete records");
-        // So that a repeated call restarts this process, with the corrected file.
-        new NodeRestart(context, roll, node).intend();
-        return new RunStoppedException(
-                Outcome.BLOCKED,
+    private RuntimeException stop(NodeStep step, String seen, StartVerdict verdict) {
+        return FailedRestart.RESTART_ON_NEXT_CALL.end(
+                context,
+                roll,
+                step,
+                "started with settings that delete records",
                 List.of(
                         seen + " It was not given its leaders back, and no further nodes were restarted.",
                         verdict.describeLosses(

@@ -55,8 +55,18 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
         return of(survey(context, roll, node, before), request, node, started);
     }
 
-    private static UpgradeSurvey.Builder survey(RunContext context, Roll roll, int node, ConfigChange before) {
-        ClusterState state = new RequiredReads(context).read("the topics", () -> {
+    /** Does not read the node's configs, because a node that is to be reverted may refuse this client. */
+    static StartVerdict ofStorage(RunContext context, int node, NextStart storage) {
+        return of(
+                UpgradeSurvey.builder(state(context), context.plan().era())
+                        .versions(context.plan().versions()),
+                UpgradeRequest.restart().onlyNodes(Set.of(node)).build(),
+                node,
+                storage);
+    }
+
+    private static ClusterState state(RunContext context) {
+        return new RequiredReads(context).read("the topics", () -> {
             ClusterState seen = context.gateway().observeAll();
             return Observed.of(
                     seen,
@@ -64,6 +74,10 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                             ? List.of()
                             : seen.topics().gaps());
         });
+    }
+
+    private static UpgradeSurvey.Builder survey(RunContext context, Roll roll, int node, ConfigChange before) {
+        ClusterState state = state(context);
         Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
         if (state.onlineBrokers().contains(node)) {
             settings(context, node)

@@ -5,13 +5,10 @@ import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.PreflightCheck;
-import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -83,12 +80,7 @@ public record StorageCheck(RunContext context, int node) {
     }
 
     private Optional<String> onlyCopy(NextStart storage, Basis basis) {
-        StartVerdict verdict = StartVerdict.beforeStop(
-                context,
-                new Roll(Roll.Purpose.RESTART, Optional.empty(), ConfigChange.NONE, List.of()),
-                node,
-                ConfigChange.NONE,
-                storage);
+        StartVerdict verdict = StartVerdict.ofStorage(context, node, storage);
         boolean isUnplanned =
                 basis != Basis.GATE || context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
         if (isUnplanned ? verdict.isAcceptedUnseenBy(context.plan()) : verdict.isAcceptedBy(context.plan())) {
@@ -104,9 +96,7 @@ public record StorageCheck(RunContext context, int node) {
 
     /** The directories of the running process, if one of them is known to be ephemeral. */
     private Optional<NextStart> storage() {
-        return context.lifecycle()
-                .nextStart(node, PendingEdits.KEYS)
-                .value()
+        return context.nextStart(node)
                 .map(next -> {
                     Map<String, Optional<String>> loaded =
                             context.plan().brokerIds().contains(node)
