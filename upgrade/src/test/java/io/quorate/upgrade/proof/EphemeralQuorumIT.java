@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.proof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.testkit.cluster.NodeSpec;
+import io.quorate.testkit.cluster.Quorum;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.cluster.Timeouts;
+import io.quorate.testkit.fault.Recovery;
+import io.quorate.upgrade.Upgrades;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The three voters of a dynamic quorum, each on an {@code emptyDir}, get a certificate that no node trusts. */
+@Tag("full")
+class EphemeralQuorumIT {
+    private static final Duration LIMIT = Duration.ofMinutes(8);
+    private static final String KEYSTORE = "ssl.keystore.location";
+    private static final List<Integer> VOTERS = List.of(1, 2, 3);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void dedicatedControllersKeepTheMetadataAndAreRepairedByHand() throws Exception {
+        loseAndRepairQuorum(
+                List.of(NodeSpec.controller(1), NodeSpec.controller(2), NodeSpec.controller(3), NodeSpec.broker(4)),
+                List.of(4));
+    }
+
+    @Test
+    void combinedNodesKeepTheirDataAndAreRepairedByHand() throws Exception {
+        loseAndRepairQuorum(VOTERS.stream().map(NodeSpec::combined).toList(), VOTERS);
+    }
+
+    private void loseAndRepairQuorum(List<NodeSpec> nodes, List<Integer> replicas) throws Exception {
+        Pems pems = new Pems(directory);
+        String valid = pems.issue("ours", "valid", Pems.LOOPBACK);
+        String renewed = pems.issue("other", "renewed", Pems.LOOPBACK);
+        var builder = TestCluster.builder()
+                .quorum(Quorum.DYNAMIC)
+                .timeouts(Timeouts.KAFKA_DEFAULTS)
+                .startTimeout(LIMIT)
+                .property("controller.quorum.fetch.timeout.ms", "6000")
+                .property("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL")
+                .property("ssl.keystore.type", "PEM")
+                .property(KEYSTORE, valid)
+                .property("ssl.truststore.type", "PEM")
+                .property("ssl.truststore.location", pems.trusting("ours"));
+        nodes.forEach(builder::node);
+        try (TestCluster cluster = builder.start()) {
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic(AcknowledgedRecords.PARTITION.topic(), Map.of(0, replicas))))
+                    .all()
+                    .get();
+            Recovery.of(cluster).await(LIMIT);
+            AcknowledgedRecords records = new AcknowledgedRecords(cluster);
+            records.write("all");
+            ImitatedPods pods = new ImitatedPods(cluster, Set.copyOf(VOTERS), () -> {});
+            Upgrades upgrades = pods.upgrades().canarySoak(Duration.ZERO);
+            UpgradePlan plan = upgrades.plan(UpgradeRequest.restart()
+                    .onlyNodes(Set.copyOf(VOTERS))
+                    .change(ConfigChange.setting(KEYSTORE, renewed))
+                    .override(PreflightCheck.DATA_LOSS, "no consent covers the metadata")
+                    .build());
+
+            String result = upgrades.start(plan).await(LIMIT).describe();
+            System.out.println(result);
+            assertThat(result).contains("BLOCKED", "no persistent storage", "without a quorum");
+            assertThat(pods.stops()).doesNotHaveDuplicates();
+
+            // The steps of docs/upgrades/recovery.md. Without a quorum, a combined node takes five minutes to shut down
+            // cleanly.
+            Files.write(Path.of(renewed), Files.readAllBytes(Path.of(valid)));
+            for (int node : VOTERS) {
+                cluster.kill(node);
+                cluster.launch(node);
+            }
+            Recovery.of(cluster).await(LIMIT);
+            records.assertAllKept();
+
+            assertThat(upgrades.rollBack(plan).await(LIMIT).describe()).contains("ROLLED_BACK");
+            assertThat(VOTERS)
+                    .allMatch(node -> valid.equals(cluster.properties(node).get(KEYSTORE)));
+            records.write("all");
+            records.assertAllKept();
+        }
+    }
+}
