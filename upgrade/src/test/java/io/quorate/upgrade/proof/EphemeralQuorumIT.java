@@ -2,7 +2,9 @@
 package io.quorate.upgrade.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.quorate.architecture.Await;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.Quorum;
 import io.quorate.testkit.cluster.TestCluster;
@@ -13,6 +15,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class EphemeralQuorumIT {
     private static final Duration LIMIT = Duration.ofMinutes(8);
-    private static final String KEYSTORE = "ssl.keystore.location";
+    private static final String PROTOCOLS = "ssl.enabled.protocols";
     private static final List<Integer> VOTERS = List.of(1, 2, 3);
 
     @TempDir
@@ -50,6 +53,7 @@ class EphemeralQuorumIT {
         Pems pems = new Pems(directory);
         String valid = pems.issue("ours", "valid", Pems.LOOPBACK);
         String renewed = pems.issue("other", "renewed", Pems.LOOPBACK);
+        Path keystore = Files.copy(Path.of(valid), directory.resolve("in-place.pem"));
         var builder = TestCluster.builder()
                 .quorum(Quorum.DYNAMIC)
                 .timeouts(Timeouts.KAFKA_DEFAULTS)
@@ -57,7 +61,7 @@ class EphemeralQuorumIT {
                 .property("controller.quorum.fetch.timeout.ms", "6000")
                 .property("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL")
                 .property("ssl.keystore.type", "PEM")
-                .property(KEYSTORE, valid)
+                .property("ssl.keystore.location", keystore.toString())
                 .property("ssl.truststore.type", "PEM")
                 .property("ssl.truststore.location", pems.trusting("ours"));
         nodes.forEach(builder::node);
@@ -73,28 +77,32 @@ class EphemeralQuorumIT {
             Upgrades upgrades = pods.upgrades().canarySoak(Duration.ZERO);
             UpgradePlan plan = upgrades.plan(UpgradeRequest.restart()
                     .onlyNodes(Set.copyOf(VOTERS))
-                    .change(ConfigChange.setting(KEYSTORE, renewed))
+                    .change(ConfigChange.setting(PROTOCOLS, "TLSv1.3"))
                     .override(PreflightCheck.DATA_LOSS, "no consent covers the metadata")
                     .build());
 
-            String result = upgrades.start(plan).await(LIMIT).describe();
-            System.out.println(result);
-            assertThat(result).contains("BLOCKED", "no persistent storage", "without a quorum");
+            // A keystore in the request would be tested by an early election, whose winner varies.
+            Files.write(keystore, Files.readAllBytes(Path.of(renewed)));
+            String[] refusal = {"BLOCKED", "no persistent storage", "without a quorum"};
+            assertThat(upgrades.start(plan).await(LIMIT).describe()).contains(refusal);
+            assertThat(upgrades.rollBack(plan).await(LIMIT).describe()).contains(refusal);
             assertThat(pods.stops()).doesNotHaveDuplicates();
 
             // The steps of docs/upgrades/recovery.md. Without a quorum, a combined node takes five minutes to shut down
             // cleanly.
-            Files.write(Path.of(renewed), Files.readAllBytes(Path.of(valid)));
+            Files.write(keystore, Files.readAllBytes(Path.of(valid)));
             for (int node : VOTERS) {
                 cluster.kill(node);
                 cluster.launch(node);
+                var listener = cluster.node(node).controllerEndpoint().orElseThrow();
+                Await.until(() -> assertThatCode(() -> new Socket(listener.host(), listener.port()).close())
+                        .doesNotThrowAnyException());
             }
             Recovery.of(cluster).await(LIMIT);
             records.assertAllKept();
 
             assertThat(upgrades.rollBack(plan).await(LIMIT).describe()).contains("ROLLED_BACK");
-            assertThat(VOTERS)
-                    .allMatch(node -> valid.equals(cluster.properties(node).get(KEYSTORE)));
+            assertThat(VOTERS).noneMatch(node -> cluster.properties(node).containsKey(PROTOCOLS));
             records.write("all");
             records.assertAllKept();
         }

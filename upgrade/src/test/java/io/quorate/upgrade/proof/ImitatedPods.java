@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A lifecycle whose nodes on an {@code emptyDir} lose their data when it stops them, and report no logged errors. */
+/** A lifecycle whose nodes on an {@code emptyDir} lose their data when it stops them. */
 final class ImitatedPods implements InvocationHandler {
     private final TestCluster cluster;
     private final BrokerLifecycle real;
@@ -56,12 +56,6 @@ final class ImitatedPods implements InvocationHandler {
             file.keySet().retainAll((Set<?>) arguments[1]);
             file.forEach(next::setting);
             return Observed.present(next.build());
-        }
-        // With a controller's log, the run would notice an untrusted certificate before the quorum is lost.
-        if (method.getName().equals("loggedErrors")
-                && arguments[0] instanceof Integer node
-                && onEmptyDir.contains(node)) {
-            return InvocationHandler.invokeDefault(proxy, method, arguments);
         }
         try {
             Object result = method.invoke(real, arguments);
