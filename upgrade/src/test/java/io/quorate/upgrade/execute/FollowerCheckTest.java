@@ -215,6 +215,18 @@ class FollowerCheckTest {
     }
 
     @Test
+    void storageThatThePlanFoundEphemeralIsNotForgottenWhenItsReadFails() {
+        simulation.lifecycle().ephemeral.add("/tmp");
+        cluster.surroundings =
+                survey -> survey.nextStarts(Map.of(2, simulation.lifecycle().nextStart(2, Set.of("log.dirs"))));
+        isWriting = () -> true;
+        simulation.lifecycle().misfortune = node -> simulation.lifecycle().failingReads = 1000;
+
+        assertThat(simulation.start(simulation.restart(KEYSTORE, "wrong")).describe())
+                .contains("could not read whether its storage is persistent");
+    }
+
+    @Test
     void anEphemeralBrokerIsStillRevertedIfOthersHaveItsRecords() {
         simulation.lifecycle().ephemeral.add("/tmp");
 

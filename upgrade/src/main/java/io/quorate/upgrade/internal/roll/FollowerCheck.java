@@ -160,7 +160,7 @@ final class FollowerCheck {
                 .control(
                         RunControl.RUNNING,
                         "followers to fetch from broker " + step.nodeId() + ", at most "
-                                + Text.duration(security.shrinkTime()));
+                                + Text.duration(security.shrinkTime()) + " unless they leave its ISRs");
         await(security.shrinkTime(), watch, () -> false);
         if (!isDecided && isUnsettled) {
             requireSettled(watch);
@@ -348,12 +348,13 @@ final class FollowerCheck {
                         ? "These partitions are offline if it restarts again. That restart waits while one of their topics has unclean.leader.election.enable=true."
                         : "These followers are not in sync with other leaders either, so check them first. If they are sound, correct broker "
                                 + node + " and restart it by hand.");
-        reasons.add(
-                LostFollowers.REPAIR_DISCARDS
-                        + " To keep them in a repair by hand, change min.insync.replicas of their topics, and change it back, before the broker stops.");
+
         Optional<String> ephemeral = new StorageCheck(context, node).obstacle(StorageCheck.Basis.OWN_REPAIR);
         boolean reverts = isItsFault && mayRevert() && ephemeral.isEmpty();
         if (!reverts) {
+            reasons.add(
+                    LostFollowers.REPAIR_DISCARDS
+                            + " To keep them in a repair by hand, change min.insync.replicas of their topics, and change it back, before the broker stops.");
             reasons.add("No further nodes were restarted. "
                     + ephemeral.orElse("Fix the cause and repeat the call, or call rollBack(plan)."
                             + (isItsFault

@@ -154,8 +154,10 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
         Set<Integer> sound = context.journal().interrupted();
         sound.retainAll(quorum.controllers());
         sound.removeAll(NodeSteps.ids(quorum.suspects(back)));
-        sound.stream().filter(node -> context.status(node).isStopped()).forEach(node -> new HostWait(context, node)
-                .start());
+        sound.stream()
+                .filter(node -> context.status(node).isStopped()
+                        && new StorageCheck(context, node).discarded().isEmpty())
+                .forEach(node -> new HostWait(context, node).start());
     }
 
     private void revertLocked(Roll back, List<NodeStep> updated) {

@@ -207,7 +207,9 @@ final class PreStopCheck {
         ReplicationSecurity security = ReplicationSecurity.of(context, roll, node);
         boolean hasWaited = lost.hasLasted(security.shrinkTime())
                 || lost.hasLasted(context.settings().gateTimeout().dividedBy(2));
-        return repaired.filter(any -> hasWaited && security.mayAffectFollowers());
+        boolean mayRepair =
+                context.update().restores(roll) || context.update().givesRequestedSettings(context, node, roll);
+        return repaired.filter(any -> hasWaited && mayRepair && security.mayAffectFollowers());
     }
 
     /** Whether an admitted wave has passed the gate, or is a repair. */

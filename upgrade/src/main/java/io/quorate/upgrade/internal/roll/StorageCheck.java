@@ -32,7 +32,10 @@ public record StorageCheck(RunContext context, int node) {
 
     /** The directories that a stop is known to discard. Needs no quorum. */
     public Set<String> discarded() {
-        return storage().map(StorageCheck::discarded).orElse(Set.of());
+        return context.nextStart(node)
+                .flatMap(this::storage)
+                .map(StorageCheck::discarded)
+                .orElse(Set.of());
     }
 
     private static Set<String> discarded(NextStart start) {
@@ -47,9 +50,19 @@ public record StorageCheck(RunContext context, int node) {
 
     /** Returns why the node must keep running, and the way on. */
     Optional<String> obstacle(Basis basis) {
-        NextStart storage = storage().orElse(null);
-        if (storage == null) {
+        Optional<NextStart> next = context.nextStart(node);
+        NextStart storage = next.flatMap(this::storage).orElse(null);
+        boolean isInDoubt = next.isEmpty()
+                && basis != Basis.GATE
+                && PendingEdits.areFoundIn(context.plan().preflight());
+        // A crashed pod still has its emptyDir, which its start discards.
+        if ((storage == null && !isInDoubt)
+                || (basis != Basis.NO_QUORUM && context.status(node).isStopped())) {
             return Optional.empty();
+        } else if (storage == null) {
+            return Optional.of(
+                    "Node " + node + " was not stopped, because the lifecycle could not read whether its storage is"
+                            + " persistent. Fix that, or repair the node by hand. Then repeat the call, or call rollBack(plan).");
         } else if (basis == Basis.GATE) {
             return onlyCopy(storage, basis);
         }
@@ -64,7 +77,7 @@ public record StorageCheck(RunContext context, int node) {
                 "Node " + node + " must not be stopped, because it has no persistent storage for "
                         + Text.and(discarded(storage))
                         + (lacksQuorum
-                                ? ", and cannot copy the metadata back without a quorum."
+                                ? ", and cannot copy the metadata back without a quorum. Check the other controllers too."
                                 : ", and may have the only complete copy of some records.")
                         + " Check the network first. If its settings are wrong, save a copy of that data, correct the files in"
                         + " place, and restart only the Kafka process, with the same data"
@@ -95,23 +108,17 @@ public record StorageCheck(RunContext context, int node) {
     }
 
     /** The directories of the running process, if one of them is known to be ephemeral. */
-    private Optional<NextStart> storage() {
-        return context.nextStart(node)
-                .map(next -> {
-                    Map<String, Optional<String>> loaded =
-                            context.plan().brokerIds().contains(node)
-                                            && context.gateway().answers(node, SignsOfLife.PROBE)
-                                    ? NextStartCheck.loaded(context, node, PendingEdits.KEYS)
-                                    : Map.of();
-                    NextStart running = loaded.isEmpty() ? next : PendingEdits.startWith(loaded);
-                    NextStart.Builder storage =
-                            NextStart.builder().unreadable(running.unreadable().keySet(), "it is not reported");
-                    running.settings().forEach(storage::setting);
-                    directories(running).filter(next::isEphemeral).forEach(storage::ephemeral);
-                    return storage.build();
-                })
-                .filter(storage ->
-                        !discarded(storage).isEmpty() && !context.status(node).isStopped());
+    private Optional<NextStart> storage(NextStart next) {
+        Map<String, Optional<String>> loaded =
+                context.plan().brokerIds().contains(node) && context.gateway().answers(node, SignsOfLife.PROBE)
+                        ? NextStartCheck.loaded(context, node, PendingEdits.KEYS)
+                        : Map.of();
+        NextStart running = loaded.isEmpty() ? next : PendingEdits.startWith(loaded);
+        NextStart.Builder storage =
+                NextStart.builder().unreadable(running.unreadable().keySet(), "it is not reported");
+        running.settings().forEach(storage::setting);
+        directories(running).filter(next::isEphemeral).forEach(storage::ephemeral);
+        return Optional.of(storage.build()).filter(found -> !discarded(found).isEmpty());
     }
 
     private static Stream<String> directories(NextStart start) {
