@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -52,6 +53,10 @@ final class AdminSource implements ClusterSource {
     private @Nullable ClusterState withTopics;
     private final Supplier<Map<String, Object>> settings;
 
+    /** Spreads the pings of an application's instances over the leaders. */
+    private final long seed = ThreadLocalRandom.current().nextLong();
+
+    private volatile boolean pinging;
     private @Nullable Claims claims;
     private @Nullable ClusterObservationException lastFailure;
     private Map<String, Object> given = Map.of();
@@ -63,7 +68,7 @@ final class AdminSource implements ClusterSource {
             Function<Admin, ConsumerGroups.Builder> groups,
             MonitorScope scope,
             @Nullable BrokerProbe probe) {
-        this.admin = new PollingAdmin("health", this::settings, callTimeout);
+        this.admin = new PollingAdmin("health", this::pollSettings, callTimeout);
         this.groupAdmin = new PollingAdmin("health-groups", this::settings, callTimeout);
         this.callTimeout = callTimeout;
         this.groups = groups;
@@ -139,10 +144,16 @@ final class AdminSource implements ClusterSource {
     public Set<Integer> unresponsive(ClusterState state, Set<Integer> brokers, Duration limit) {
         AdminCalls calls =
                 new AdminCalls(admin.get(), callTimeout).within(limit).briefly();
-        if (brokers.isEmpty() || !calls.configs().mayBeInZooKeeper()) {
-            return Set.of();
+        Set<Integer> asked = brokers;
+        if (!brokers.isEmpty() && !calls.configs().mayBeInZooKeeper()) {
+            asked = scope.isWhole() ? Set.of() : BrokerPings.someLeaders(state, seed);
         }
-        return BrokerPings.unresponsive(calls, settings(), state, brokers);
+        pinging = true;
+        try {
+            return asked.isEmpty() ? asked : BrokerPings.unresponsive(calls, settings(), state, asked);
+        } finally {
+            pinging = false;
+        }
     }
 
     @Override
@@ -217,6 +228,13 @@ final class AdminSource implements ClusterSource {
         } catch (RuntimeException e) {
             return false; // the application's supplier of addresses failed
         }
+    }
+
+    /** A failed ping starts no diagnosis, for which brokers would log denials at each poll of each application. */
+    private Map<String, Object> pollSettings() {
+        Map<String, Object> all = settings();
+        Diagnoses diagnoses = Diagnoses.of(all);
+        return new ClientContext((age, wait) -> pinging ? Optional.empty() : diagnoses.fault(age, wait)).addTo(all);
     }
 
     private Map<String, Object> settings() {

@@ -35,7 +35,7 @@ interface ClusterSource extends AutoCloseable {
     /** Whether {@link HealthMonitorBuilder#spareZooKeeper()} applies to this cluster. */
     boolean sparesZooKeeper();
 
-    /** Those of the brokers that do not respond promptly. With KRaft, none is asked. */
+    /** Those of the brokers that do not respond promptly. With KRaft, only a few leaders of own topics are asked. */
     Set<Integer> unresponsive(ClusterState state, Set<Integer> brokers, Duration limit);
 
     /** What the principal may do on topics. Never throws a Kafka error: a topic for which nothing is reported in time is left out. */

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds dead brokers that stay listed and in their ISRs, as they do while ZooKeeper is down. Used by one thread. */
+/** Finds dead brokers that stay listed and in their ISRs, as they do while the quorum or ZooKeeper is down. Used by one thread. */
 final class SilentBrokers {
-    /** The default {@code zookeeper.session.timeout.ms}. Within it, Kafka deals with a crash by itself. */
+    /** The default {@code zookeeper.session.timeout.ms}, and twice KRaft's session. Within it, Kafka deals with a crash by itself. */
     private static final Duration SESSION = Duration.ofSeconds(18);
 
     private final ClusterSource source;
@@ -43,7 +43,7 @@ final class SilentBrokers {
                         new Gap(
                                 "broker " + broker,
                                 Gap.Kind.UNREACHABLE,
-                                "it is listed as online but does not respond; check it and ZooKeeper, without which a dead broker stays listed"));
+                                "it is listed as online but does not respond; check it, the network, and the quorum or ZooKeeper, without which a dead broker stays listed"));
             }
         });
         return state.toBuilder()

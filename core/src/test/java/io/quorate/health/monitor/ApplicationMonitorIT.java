@@ -5,11 +5,15 @@ import static io.quorate.observe.Live.get;
 import static io.quorate.observe.Live.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.health.HealthCheck;
+import io.quorate.health.HealthPolicy;
+import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.fault.Faults;
+import io.quorate.testkit.fault.Peers;
 import io.quorate.testkit.fault.Target;
 import io.quorate.testkit.link.Link;
 import io.quorate.testkit.security.Security;
@@ -86,6 +90,95 @@ class ApplicationMonitorIT {
         } finally {
             applications.forEach(Process::destroyForcibly);
         }
+    }
+
+    @Test
+    void onKRaftOnlyALeaderThatStaysSilentEndsReadiness(@TempDir Path dir) throws Exception {
+        List<Process> applications = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.builder()
+                        .nodes(3)
+                        .racks("a", "a", "b")
+                        .links()
+                        .timeouts(Timeouts.KAFKA_DEFAULTS)
+                        .security(Security.saslScram().withAuthorizer())
+                        .property("min.insync.replicas", "2")
+                        .startTimeout(Duration.ofMinutes(3))
+                        .start();
+                Live live = new Live(cluster)) {
+            live.topic("orders", List.of(List.of(1, 2, 3)), Map.of());
+            live.topic("opaque", List.of(List.of(2, 1, 3)), Map.of());
+            for (String user : USERS) {
+                for (String topic : List.of("orders", "opaque")) {
+                    grant(cluster, user, topic, AclOperation.WRITE);
+                    grant(cluster, user, topic, AclOperation.DESCRIBE_CONFIGS);
+                }
+                applications.add(start(cluster, user, dir.resolve(user)));
+            }
+            awaitPolls(dir, 2, "UP .*");
+
+            // Twelve polls take longer than the 18 s after which a broker counts as silent.
+            var cut =
+                    Faults.on(cluster).links(Target.node(3)).with(Peers.CLIENTS).cut();
+            awaitInARow(dir, 12, "UP .*all replicas are in sync.*");
+            cut.close();
+            USERS.forEach(user -> assertThat(polls(dir, user)).noneMatch(line -> line.contains("listed as online")));
+
+            List<String> denials = denials(cluster);
+            Map<String, Integer> beforeRoll = pollCounts(dir);
+            for (int node : List.of(1, 2, 3)) {
+                cluster.stop(node);
+                awaitInARow(dir, 1, "UP .*replica out of sync.*");
+                if (node == 3) {
+                    assertThat(HealthCheck.with(HealthPolicy.defaults())
+                                    .check(live.await(Live.offline(3)))
+                                    .describe())
+                            .contains("No broker is online in rack b.");
+                }
+                cluster.start(node);
+                live.awaitEverywhere(Live.settled("orders", "opaque"));
+            }
+            awaitInARow(dir, 2, "UP .*all replicas are in sync.*");
+            beforeRoll.forEach((user, count) ->
+                    assertThat(polls(dir, user).stream().skip(count)).allMatch(line -> line.startsWith("UP ")));
+
+            // Broker 3 restarted last, so it leads nothing.
+            cluster.kill(1, 2);
+            awaitInARow(dir, 3, "UNKNOWN broker [12].*does not respond.*");
+            assertThat(denials(cluster)).isEqualTo(denials);
+
+            cluster.start(1, 2);
+            awaitInARow(dir, 1, "UP .*");
+            cluster.kill(1, 2, 3);
+        } finally {
+            applications.forEach(Process::destroyForcibly);
+        }
+    }
+
+    /** Only polls from now on count. */
+    private static void awaitInARow(Path dir, int count, String pattern) {
+        pollCounts(dir)
+                .forEach((user, before) -> until(
+                        () -> polls(dir, user),
+                        all -> all.size() >= before + count
+                                && all.stream().skip(all.size() - count).allMatch(line -> line.matches(pattern))));
+    }
+
+    private static Map<String, Integer> pollCounts(Path dir) {
+        return USERS.stream()
+                .collect(Collectors.toMap(user -> user, user -> polls(dir, user).size()));
+    }
+
+    private static List<String> polls(Path dir, String user) {
+        return lines(dir.resolve(user)).stream()
+                .filter(line -> line.matches("(UP|DOWN|UNKNOWN) .*"))
+                .toList();
+    }
+
+    private static List<String> denials(TestCluster cluster) {
+        return cluster.nodes().stream()
+                .flatMap(node -> lines(node.logFile()).stream())
+                .filter(line -> line.contains("is Denied"))
+                .toList();
     }
 
     private static void awaitPolls(Path dir, int count, String pattern) {
