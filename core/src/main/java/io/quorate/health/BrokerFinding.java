@@ -18,7 +18,11 @@ import java.util.List;
  * <p>A broker is reported as missing even if it is only restarting. If the cluster uses ZooKeeper or is older than Kafka 4.0, a broker that
  * is down is reported as "not registered".
  */
-public sealed interface BrokerFinding extends HealthFinding {
+public sealed interface BrokerFinding extends HealthFinding
+        permits BrokerFinding.BrokersMissing,
+                BrokerFinding.BrokersSilent,
+                BrokerFinding.StaleRegistrations,
+                RacksMissing {
     /**
      * A broker that should be online but is not.
      *

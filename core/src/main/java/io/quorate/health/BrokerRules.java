@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -38,6 +39,7 @@ final class BrokerRules {
         }
         if (!missing.isEmpty()) {
             findings.add(new BrokerFinding.BrokersMissing(missing, policy.toleratedBrokers()));
+            missingRacks(missing).ifPresent(findings::add);
         }
         if (!stale.isEmpty()) {
             findings.add(new BrokerFinding.StaleRegistrations(stale, policy.staleRegistrationAfter()));
@@ -48,6 +50,21 @@ final class BrokerRules {
                     new BrokerFinding.BrokersSilent(List.copyOf(silent.keySet()), Collections.max(silent.values())));
         }
         return findings;
+    }
+
+    private Optional<RacksMissing> missingRacks(List<BrokerFinding.Missing> missing) {
+        List<Integer> ids = missing.stream().map(BrokerFinding.Missing::nodeId).toList();
+        List<Broker> brokers = state.brokers().orElse(List.of());
+        Set<String> racks = new TreeSet<>();
+        for (Broker broker : brokers) {
+            String rack = broker.rack();
+            if (rack != null
+                    && ids.contains(broker.nodeId())
+                    && brokers.stream().allMatch(other -> other.fenced() || !rack.equals(other.rack()))) {
+                racks.add(rack);
+            }
+        }
+        return racks.isEmpty() ? Optional.empty() : Optional.of(new RacksMissing(List.copyOf(racks), ids));
     }
 
     private BrokerFinding.Absence absence(int nodeId, HealthMemory memory) {

@@ -52,9 +52,10 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
                         .collect(Collectors.joining());
     }
 
-    /** A voter outlasts its broker, and the move that replaces a broker can be stuck. */
+    /** A voter outlasts its broker, a rack has its own guide, and the move that replaces a broker can be stuck. */
     private static boolean needsItsOwnRemedy(HealthFinding effect) {
         return effect instanceof QuorumFinding
+                || effect instanceof RacksMissing
                 || (effect instanceof PartitionFinding.UnderReplicated under
                         && under.behind().stream()
                                 .anyMatch(broker -> broker.causes().contains(BehindBroker.Cause.REASSIGNMENT)));
@@ -110,6 +111,8 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
         if (finding instanceof QuorumFinding.Degraded degraded
                 && degraded.replaced().isEmpty()) {
             affected.addAll(degraded.behind());
+        } else if (finding instanceof RacksMissing racks) {
+            affected.addAll(racks.brokers());
         } else if (finding instanceof PartitionFinding.UnderReplicated under) {
             under.behind().forEach(broker -> affected.add(broker.nodeId()));
         } else if (finding instanceof PartitionFinding.AtMinIsr || finding instanceof PartitionFinding.UnderMinIsr) {

@@ -90,7 +90,6 @@ final class PartitionScan {
 
     private void addPlacement(Topic topic, int index) {
         int replicas = topic.replicationFactor(index);
-        int distinct = replicas;
         for (int position = 0; position < replicas; position++) {
             int nodeId = topic.replica(index, position);
             int at = roster.indexOf(nodeId);
@@ -99,25 +98,13 @@ final class PartitionScan {
             } else {
                 strangers.add(nodeId);
             }
-            if (roster.racks() > 1 && sharesRack(topic, index, position)) {
-                distinct--;
-            }
         }
-        if (roster.racks() > 1 && !topic.isReassigning(index) && distinct < Math.min(replicas, roster.racks())) {
+        if (roster.racks() > 1 && !topic.isReassigning(index) && roster.isUneven(topic, index)) {
             rackUnsafe.add(topic.topicPartition(index));
         }
         if (topic.targetReplicationFactor(index) == 1) {
             (topic.isInternal() ? singleInternal : single).add(topic.topicPartition(index));
         }
-    }
-
-    private boolean sharesRack(Topic topic, int index, int position) {
-        for (int before = 0; before < position; before++) {
-            if (roster.shareRack(topic.replica(index, before), topic.replica(index, position))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void addLeadership(Topic topic, int index) {

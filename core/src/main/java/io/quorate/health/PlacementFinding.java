@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 /** Health findings about replica and leader placement: the cluster works, but may not tolerate the next failure. */
 public sealed interface PlacementFinding extends HealthFinding {
     /**
-     * The replicas of some partitions span fewer racks than they could.
+     * The replicas of some partitions are spread over racks less evenly than they could be.
      *
      * @param partitions the affected partitions
      * @param racks the number of racks across all brokers of the cluster
@@ -33,7 +33,7 @@ public sealed interface PlacementFinding extends HealthFinding {
         @Override
         public String what() {
             return Few.counted(partitions, "partition has", "partitions have")
-                    + " two replicas in the same rack, although the cluster has " + racks + " racks.";
+                    + " more replicas in one rack than necessary; the cluster has " + racks + " racks.";
         }
 
         @Override
@@ -48,7 +48,7 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Reassign the replicas across racks (quorate-reassignment).";
+            return "Once all brokers are online, spread the replicas with ReassignmentGoal.repairRacks() (quorate-reassignment).";
         }
     }
 

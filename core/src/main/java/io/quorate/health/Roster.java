@@ -3,6 +3,8 @@ package io.quorate.health;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.LogDir;
+import io.quorate.cluster.Topic;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -21,13 +23,19 @@ final class Roster {
     private final int[] nodeIds;
     private final int[] rackOf;
     private final int racks;
+    private final boolean[] receives;
+    private final int[] receiversByRack;
+    // By rack, for the partition that isUneven is checking.
+    private final int[] held;
+    private final int[] free;
     private final Set<Integer> online;
     private final Map<Integer, Duration> silent;
 
-    private Roster(List<Broker> brokers, Set<Integer> online, Map<Integer, Duration> silent) {
+    private Roster(ClusterState state, Map<Integer, Duration> silent) {
+        List<Broker> brokers = state.brokers().orElse(List.of());
         this.nodeIds = brokers.stream().mapToInt(Broker::nodeId).toArray();
         this.rackOf = new int[nodeIds.length];
-        this.online = online;
+        this.online = state.onlineBrokers();
         this.silent = silent;
         Map<String, Integer> numbers = new HashMap<>();
         for (int i = 0; i < nodeIds.length; i++) {
@@ -35,6 +43,19 @@ final class Roster {
             rackOf[i] = rack == null ? NO_RACK : numbers.computeIfAbsent(rack, name -> numbers.size());
         }
         this.racks = numbers.size();
+        this.receives = new boolean[nodeIds.length];
+        this.receiversByRack = new int[racks];
+        this.held = new int[racks];
+        this.free = new int[racks];
+        Map<Integer, List<LogDir>> dirs = state.logDirs().orElse(Map.of());
+        for (int i = 0; i < nodeIds.length; i++) {
+            boolean hasOpenDir = dirs.getOrDefault(nodeIds[i], List.of()).stream()
+                    .anyMatch(dir -> dir.problem().isEmpty() && !dir.cordoned());
+            if (rackOf[i] != NO_RACK && online.contains(nodeIds[i]) && (hasOpenDir || dirs.isEmpty())) {
+                receives[i] = true;
+                receiversByRack[rackOf[i]]++;
+            }
+        }
     }
 
     static Roster of(ClusterState state, Duration quorumTolerance) {
@@ -46,7 +67,7 @@ final class Roster {
                         .flatMap(quorum::behindLeader)
                         .filter(behind -> behind.compareTo(quorumTolerance) > 0)
                         .ifPresent(behind -> silent.put(nodeId, behind))));
-        return new Roster(state.brokers().orElse(List.of()), state.onlineBrokers(), silent);
+        return new Roster(state, silent);
     }
 
     /** Where a broker stands in the list of those that are registered; negative if it is not. */
@@ -75,10 +96,26 @@ final class Roster {
         return racks;
     }
 
-    /** Tells whether two nodes are known to be in the same rack. */
-    boolean shareRack(int oneNode, int otherNode) {
-        int one = indexOf(oneNode);
-        int other = indexOf(otherNode);
-        return one >= 0 && other >= 0 && rackOf[one] != NO_RACK && rackOf[one] == rackOf[other];
+    /**
+     * Whether a rack holds at least two replicas more than one that can take another, so that {@code RepairRacks} would move one. Brokers
+     * without a rack do not count: while racks are being set, that move would crowd the first brokers that have one.
+     */
+    boolean isUneven(Topic topic, int partition) {
+        Arrays.fill(held, 0);
+        System.arraycopy(receiversByRack, 0, free, 0, racks);
+        int most = 0;
+        for (int position = 0; position < topic.replicationFactor(partition); position++) {
+            int at = indexOf(topic.replica(partition, position));
+            if (at >= 0 && rackOf[at] != NO_RACK) {
+                most = Math.max(most, ++held[rackOf[at]]);
+                free[rackOf[at]] -= receives[at] ? 1 : 0;
+            }
+        }
+        for (int rack = 0; rack < racks; rack++) {
+            if (free[rack] > 0 && held[rack] + 1 < most) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -62,6 +62,7 @@ class FindingsDocumentedTest {
             new PartitionFinding.AtMinIsr(ORDERS),
             new PartitionFinding.UnderReplicated(
                     ORDERS, List.of(new BehindBroker(3, 1, Duration.ZERO, 0, Set.of(BehindBroker.Cause.UNEXPLAINED)))),
+            new RacksMissing(List.of("east"), List.of(3)),
             new PlacementFinding.RackUnsafe(ORDERS, 2),
             new PlacementFinding.SingleReplica(ORDERS, 0),
             new PlacementFinding.MinIsrWithoutSpare(List.of(new PlacementFinding.TopicSetting("orders", 3, 3))),

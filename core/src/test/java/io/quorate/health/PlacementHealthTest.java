@@ -29,13 +29,29 @@ class PlacementHealthTest {
         assertThat(ids(state, "a", null, "b")).as("not known to be the same").isEmpty();
         assertThat(Seen.check(state.toBuilder().brokers(Seen.racks("a", "a", "b")))
                         .describe())
-                .contains("1 partition (pair-0) has two replicas in the same rack, although the cluster has 2 racks");
+                .contains("1 partition (pair-0) has more replicas in one rack than necessary; the cluster has 2 racks");
     }
 
     @Test
     void threeReplicasInTwoRacksAreAsSafeAsTheyCanBe() {
         assertThat(ids(Seen.healthy(), "a", "a", "b")).isEmpty();
         assertThat(ids(Seen.healthy(), "a", "b", "c")).isEmpty();
+    }
+
+    @Test
+    void threeOfFourReplicasInOneRackAreUnsafeIfTheOtherRackCanTakeOne() {
+        List<Integer> four = List.of(1, 2, 3, 4);
+        ClusterState state =
+                Seen.complete(Clusters.healthy(5, 2, Clusters.topic("orders", Clusters.partition(0, four, four))));
+
+        assertThat(ids(state, "a", "a", "a", "b", "b")).containsExactly("partitions-rack-unsafe");
+        assertThat(ids(state, "a", "a", "b", "b", "b")).isEmpty();
+        assertThat(ids(state, "a", "a", "a", "b", "a"))
+                .as("no other broker in b")
+                .isEmpty();
+        assertThat(ids(state, null, null, null, "a", "b"))
+                .as("racks are being set")
+                .isEmpty();
     }
 
     @Test
