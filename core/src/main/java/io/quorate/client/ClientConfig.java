@@ -233,7 +233,7 @@ public final class ClientConfig {
 
         /** {@return the settings} */
         public ClientConfig build() {
-            NetworkSettings.add(this, network);
+            NetworkSettings.add(this, role, network);
             if (role == ClientRole.CONSUMER) {
                 GroupProtocolSettings.add(this, protocol());
             }

@@ -45,10 +45,16 @@ final class NetworkSettings {
                         "our choice");
     }
 
-    static void add(ClientConfig.Builder builder, ClientNetwork network) {
+    static void add(ClientConfig.Builder builder, ClientRole role, ClientNetwork network) {
         if (network == ClientNetwork.CLOUD) {
             builder.set("metadata.max.age.ms", 180_000, "keeps connections in use", AZURE)
                     .set("connections.max.idle.ms", 180_000, "closes a connection before the gateway drops it", AZURE);
+        }
+        if (role == ClientRole.CONSUMER || role == ClientRole.STREAMS) {
+            // Such a broker answers fetches without records or errors, so nothing else triggers a refresh.
+            // Streams gets the plain key, because a prefixed one would hide the caller's.
+            builder.set(
+                    "metadata.max.age.ms", 30_000, "leaves a broker that is cut off from its cluster", "our choice");
         }
         if (network == ClientNetwork.KUBERNETES) {
             builder.set(

@@ -68,7 +68,25 @@ class PresetsTest {
             assertThat(setting.source()).isNotBlank();
             assertThat(config.explain()).contains(setting.key());
         });
-        assertThat(config.asMap()).containsEntry("metadata.max.age.ms", 180_000);
+        assertThat(config.asMap()).containsEntry("metadata.max.age.ms", consumes(config) ? 30_000 : 180_000);
+    }
+
+    @ParameterizedTest
+    @MethodSource("presets")
+    void consumersRefreshTheirMetadataSoonUnlessTheCallerChoosesKafkasDefault(ClientConfig.Builder preset) {
+        ClientConfig plain = preset.build();
+        ClientConfig own = preset.with("metadata.max.age.ms", 300_000).build();
+
+        assertThat(plain.asMap().get("metadata.max.age.ms")).isEqualTo(consumes(plain) ? 30_000 : null);
+        assertThat(own.settings())
+                .filteredOn(setting -> setting.key().endsWith("metadata.max.age.ms"))
+                .map(Setting::value)
+                .containsExactly(300_000);
+        assertThat(own.audit().findings()).isEqualTo(plain.audit().findings());
+    }
+
+    private static boolean consumes(ClientConfig config) {
+        return config.role() == ClientRole.CONSUMER || config.role() == ClientRole.STREAMS;
     }
 
     @Test
