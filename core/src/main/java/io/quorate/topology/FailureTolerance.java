@@ -54,12 +54,18 @@ public final class FailureTolerance {
     }
 
     /**
-     * Returns the worst-case outcome of a failure of the given size.
+     * Returns the worst-case outcome of a failure of the given size. A controller without a rack, such as a dedicated controller of a
+     * topology that was read from a cluster, is assumed to be outside the lost racks. {@link #table()} and {@link ClusterTopology#check()}
+     * say when the outcome depends on that.
      *
      * @param losses the number of brokers, controllers and racks that fail
      * @return the outcome
      */
     public Outcome after(Losses losses) {
+        return after(losses, 0);
+    }
+
+    private Outcome after(Losses losses, int moreControllers) {
         int combined = (int)
                 topology.controllers().stream().filter(TopologyNode::isBroker).count();
         Worst rack = worstRacks(losses.racks());
@@ -68,7 +74,20 @@ public final class FailureTolerance {
         int lostControllers =
                 Math.min(controllers, rack.controllers + losses.controllers() + Math.min(losses.brokers(), combined));
         boolean brokersLost = losses.brokers() > 0 || rack.brokers > 0 || (losses.controllers() > 0 && combined > 0);
-        return outcome(lostReplicas, lostControllers, brokersLost);
+        return outcome(lostReplicas, lostControllers + moreControllers, brokersLost);
+    }
+
+    /** The controllers without a rack, if the quorum survives these losses only as long as they are outside the lost racks. */
+    Optional<UnknownControllerRacks> unknownRacks(Losses losses) {
+        List<Integer> unplaced = topology.controllers().stream()
+                .filter(node -> node.rack().isEmpty())
+                .map(TopologyNode::nodeId)
+                .toList();
+        boolean decisive = losses.racks() > 0
+                && topology.racks().size() > 1
+                && after(losses).quorumKept()
+                && !after(losses, unplaced.size()).quorumKept();
+        return decisive ? Optional.of(new UnknownControllerRacks(unplaced)) : Optional.empty();
     }
 
     /**
@@ -174,7 +193,10 @@ public final class FailureTolerance {
     public String describe() {
         String racks = topology.racks().size() < 2
                 ? ""
-                : " If a rack is lost, " + after(Losses.racks(1)).describe() + ".";
+                : " If a rack is lost, " + after(Losses.racks(1)).describe() + "."
+                        + unknownRacks(Losses.racks(1))
+                                .map(found -> " However, " + found.reason() + ".")
+                                .orElse("");
         return "Writes tolerate " + Text.count(brokersForWrites(), "broker failure")
                 + "; acknowledged data survives " + Text.count(brokersForData(), "lost broker")
                 + " (including disks) at any time, and " + (replicas - 1) + " if every ISR was full"
@@ -204,20 +226,27 @@ public final class FailureTolerance {
                 line("lost", "writes", "data safe without the lost disks", "quorum", "with one broker already down"));
         text.append("|---|---|---|---|---|\n");
         rows().forEach((losses, outcome) -> {
-            Outcome degraded = after(losses.withOneBrokerDown());
+            Losses degraded = losses.withOneBrokerDown();
             text.append(line(
                     losses.describe(),
-                    word(outcome.writes()),
+                    writes(losses),
                     outcome.data().describe(),
-                    outcome.quorumKept() ? "kept" : "lost",
-                    "writes " + word(degraded.writes()) + "; " + words(degraded.data()) + "; quorum "
-                            + (degraded.quorumKept() ? "kept" : "lost")));
+                    quorum(losses),
+                    "writes " + writes(degraded) + "; " + words(after(degraded).data()) + "; quorum "
+                            + quorum(degraded)));
         });
+        unknownRacks(Losses.racks(1)).ifPresent(found -> text.append("\nNote that " + found.reason() + ".\n"));
         return text + condition().map(words -> "\n" + words + "\n").orElse("");
     }
 
-    private static String word(Outcome.Writes writes) {
-        return writes == Outcome.Writes.ACCEPTED ? "accepted" : "refused";
+    String writes(Losses losses) {
+        String accepted = unknownRacks(losses).isPresent() ? "accepted if the quorum survives" : "accepted";
+        return after(losses).writes() == Outcome.Writes.ACCEPTED ? accepted : "refused";
+    }
+
+    String quorum(Losses losses) {
+        String kept = unknownRacks(losses).isPresent() ? "unknown" : "kept";
+        return after(losses).quorumKept() ? kept : "lost";
     }
 
     private static String words(DataSafety data) {

@@ -10,7 +10,8 @@ public sealed interface NodeFinding extends TopologyFinding
                 NodeFinding.EphemeralStorage,
                 NodeFinding.UnencryptedListener,
                 NodeFinding.UnreachableBrokers,
-                PropertyFinding {
+                PropertyFinding,
+                UnknownControllerRacks {
     /**
      * Some brokers have a rack and some have none.
      *
@@ -30,7 +31,7 @@ public sealed interface NodeFinding extends TopologyFinding
         @Override
         public String reason() {
             return "no rack is set on " + Text.named("broker", nodeIds)
-                    + ", unlike the others: Kafka then ignores racks when it places replicas";
+                    + ", unlike the others: replicas of a partition can then share a rack";
         }
 
         @Override

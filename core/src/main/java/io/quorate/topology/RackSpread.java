@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /**
  * How Kafka spreads the replicas of a partition: one to each rack in turn, while the rack has a broker that has none. What is
  * left in the last turn may go to any rack, so the worst case gives it to the racks that are lost. If a broker has no rack,
- * Kafka ignores racks.
+ * it may be in any of them (KRaft treats all such brokers as one more rack), so no spread is assumed.
  */
 final class RackSpread {
     private static final String ANYWHERE = "";

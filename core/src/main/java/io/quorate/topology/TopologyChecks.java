@@ -55,6 +55,7 @@ final class TopologyChecks {
         if (!combined.isEmpty()) {
             found.add(new QuorumFinding.CombinedNodes(combined));
         }
+        topology.failureTolerance().unknownRacks(Losses.racks(1)).ifPresent(found::add);
         Map<String, Integer> perRack = new TreeMap<>();
         topology.controllers().forEach(node -> node.rack().ifPresent(rack -> perRack.merge(rack, 1, Integer::sum)));
         // Of two racks one always has too many, which is said once.

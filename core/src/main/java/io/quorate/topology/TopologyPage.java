@@ -94,21 +94,21 @@ final class TopologyPage {
 
     private ContainerTag<?> rows() {
         ContainerTag<?> rows = table(tr(th("lost"), th("writes"), th("acknowledged data"), th("quorum")));
-        topology.failureTolerance()
+        FailureTolerance tolerance = topology.failureTolerance();
+        tolerance
                 .rows()
                 .forEach((losses, outcome) -> rows.with(tr(
                         td(losses.describe()),
-                        cell(outcome.writes() == Outcome.Writes.ACCEPTED, "accepted", "refused"),
+                        cell(outcome.writes() == Outcome.Writes.ACCEPTED, tolerance.writes(losses)),
                         cell(
                                 outcome.data() != DataSafety.ON_LOST_NODES,
-                                outcome.data().describe(),
                                 outcome.data().describe()),
-                        cell(outcome.quorumKept(), "kept", "lost"))));
+                        cell(outcome.quorumKept(), tolerance.quorum(losses)))));
         return rows;
     }
 
-    private static ContainerTag<?> cell(boolean good, String yes, String no) {
-        return good ? td(yes) : td(no).withClass("no");
+    private static ContainerTag<?> cell(boolean good, String text) {
+        return good ? td(text) : td(text).withClass("no");
     }
 
     private static ContainerTag<?> rect(String style, int x, int y, int width, int height) {

@@ -27,7 +27,7 @@ final class RackRules implements Rules {
                     with,
                     "only " + with.size() + " of " + brokers.size() + " brokers "
                             + Text.plural(with.size(), "has", "have")
-                            + " a broker.rack: replicas are not spread over racks at all",
+                            + " a broker.rack: replicas of a partition can share a rack",
                     findings);
         } else if (racks.contains("")) {
             warn(with, "broker.rack is empty, which Kafka treats as a rack name: replicas are not spread", findings);

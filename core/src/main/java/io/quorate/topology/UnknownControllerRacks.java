@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.topology;
+
+import io.quorate.internal.text.Text;
+import java.util.List;
+
+/**
+ * Whether the quorum survives a rack depends on controllers whose racks are unknown. This is not a warning, because no change to a running
+ * cluster would clear it. It is not a {@link QuorumFinding}, because a new subtype would break exhaustive switches over those.
+ */
+record UnknownControllerRacks(List<Integer> nodeIds) implements NodeFinding {
+    @Override
+    public Severity severity() {
+        return Severity.INFO;
+    }
+
+    @Override
+    public String reason() {
+        return "no rack is known for " + Text.named("controller", nodeIds)
+                + ": if a rack holds at least half of the controllers, its loss stops the quorum and the writes";
+    }
+
+    @Override
+    public String remedy() {
+        return "Kafka does not report the racks of dedicated controllers, so check a topology that declares them.";
+    }
+}
