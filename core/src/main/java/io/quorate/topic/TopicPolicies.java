@@ -333,10 +333,11 @@ public final class TopicPolicies {
      *
      * <p>A different retention is harmless if the topic is declared with {@code cleanup.policy=compact}. Different compaction settings are
      * harmless if it is declared with {@code cleanup.policy=delete}. Informational drifts are always harmless, and so is the drift that
-     * reports that two patterns declare contradictory values.
+     * reports that two patterns declare contradictory values. So is a broken rack rule, because a broker in a new rack breaks it without
+     * making any topic less safe.
      *
      * <p>If the topic's policy is {@linkplain TopicPolicy#isExact() exact} (it forbids undeclared config overrides), every violation except
-     * that contradiction is harmful, even extra partitions, a longer retention or unreadable configs. {@link #failingIfUnsafe()} makes
+     * those two is harmful, even extra partitions, a longer retention or unreadable configs. {@link #failingIfUnsafe()} makes
      * fewer drifts count as harmful, even for an exact policy.
      *
      * @param drift a drift that {@link #validate} reported for these policies

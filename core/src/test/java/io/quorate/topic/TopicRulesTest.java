@@ -102,6 +102,15 @@ class TopicRulesTest {
                 .build();
 
         assertThat(policies.validate(state).describe()).contains("partition 0 on brokers [1, 4]");
+
+        TopicPolicies own = TopicPolicies.builder()
+                .rules(TopicRules.builder().racksSpanned().build())
+                .topic(TopicPolicy.named("a").build())
+                .build();
+        assertThat(own.validate(state).violations())
+                .hasSize(1)
+                .noneMatch(own::isHarmful)
+                .noneMatch(own.failingIfUnsafe()::isHarmful);
     }
 
     @Test

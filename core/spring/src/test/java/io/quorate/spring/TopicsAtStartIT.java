@@ -205,11 +205,11 @@ class TopicsAtStartIT {
     void replicasInOneRackBreakTheRule() {
         create(new NewTopic("in-one-rack", Map.of(0, List.of(1, 2))));
 
-        assertThat(Application.on(
-                                KAFKA.cluster(),
-                                "quorate.rules.racks-spanned: true",
-                                "quorate.topics.in-one-rack.partitions: 1")
-                        .refusal())
+        Application crowded = Application.on(
+                KAFKA.cluster(), "quorate.rules.racks-spanned: true", "quorate.topics.in-one-rack.partitions: 1");
+
+        crowded.starts();
+        assertThat(crowded.with("quorate.startup.on-drift: fail").refusal())
                 .contains("in-one-rack", "span as many racks as possible");
     }
 

@@ -121,6 +121,12 @@ public final class StartUpResult implements OperationResult {
 
     /** Names the setting only if it would let the application start. */
     private String lenientSetting() {
+        if (violations.stream()
+                .allMatch(drift -> policies.failingIfUnsafe().isHarmful(drift)
+                        && drift.describe().contains("min.insync.replicas"))) {
+            return "\n\nIf min.insync.replicas was lowered for an outage, leave it until the replicas are back."
+                    + " To start meanwhile, call ensure(...) and exempt this difference with failingOn(...).";
+        }
         return violations.stream().allMatch(policies::isHarmful)
                         && violations.stream().noneMatch(policies.failingIfUnsafe()::isHarmful)
                 ? "\n\nTo start with a warning instead, for example after a rollback, pass policies.failingIfUnsafe()."

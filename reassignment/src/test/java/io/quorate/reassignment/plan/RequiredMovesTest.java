@@ -101,7 +101,7 @@ class RequiredMovesTest {
         assertThat(Clusters.plan(two, ReassignmentGoal.repairRacks()).describe())
                 .contains("Add brokers in other racks");
         assertThat(Clusters.plan(three, ReassignmentGoal.decommission(1)).describe())
-                .contains("Add brokers in other racks");
+                .contains("3 replicas, 2 racks. Add brokers in other racks");
     }
 
     private static ReplicaMapBuilder lateRacks() {

@@ -163,7 +163,12 @@ public final class PlacementFindings {
                 .map(partition -> task.factor[partition])
                 .max()
                 .orElse(0);
-        return "up to " + Text.count(replicas, "replica") + ", " + Text.count(task.rackCount, "rack");
+        long racks = IntStream.range(0, task.brokerCount())
+                .filter(broker -> task.keeps[broker])
+                .map(broker -> task.rackOf[broker])
+                .distinct()
+                .count();
+        return "up to " + Text.count(replicas, "replica") + ", " + Text.count(racks, "rack");
     }
 
     private static String remedy(PlacementTask task, boolean repairable, boolean blocked) {
