@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** The code of {@code docs/on-call.md}. {@link ReadmeTest} compares it with the page, and {@link OnCallGuideIT} and {@link DiskRunbooksIT} run it. */
+/** The code of {@code docs/on-call.md}. {@link ReadmeTest} compares it with the page, and {@link OnCallGuideIT}, {@link LostRackIT} and {@link DiskRunbooksIT} run it. */
 final class OnCallGuide {
     private OnCallGuide() {}
 
@@ -67,6 +67,37 @@ final class OnCallGuide {
                 .build());
         System.out.println(plan.describe());
         moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
+    }
+
+    static void emptyTheRack(Quorate quorate) {
+        Reassignments moves = Reassignments.of(quorate)
+                .throttle(DataRate.ofMegabytesPerSecond(50))
+                .journal(FileJournal.in(Path.of("target/reassignment-journal")));
+        ReassignmentPlan plan = moves.plan(ReassignmentGoal.decommission(3, 4));
+        System.out.println(plan.describe());
+        moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
+    }
+
+    static void restoreDurability(Quorate quorate) {
+        Reassignments moves = Reassignments.of(quorate)
+                .throttle(DataRate.ofMegabytesPerSecond(50))
+                .journal(FileJournal.in(Path.of("target/reassignment-journal")));
+        DurabilityPlan plan = moves.plan(DurabilityPolicy.builder()
+                .controllers(3) // as many voters as before the loss
+                .retire(Set.of(3, 4)) // only nodes that are gone for good
+                .build());
+        System.out.println(plan.describe());
+        moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
+    }
+
+    static void spreadOverRacks(Quorate quorate) {
+        Reassignments moves = Reassignments.of(quorate)
+                .throttle(DataRate.ofMegabytesPerSecond(50))
+                .journal(FileJournal.in(Path.of("target/reassignment-journal")));
+        ReassignmentPlan plan = moves.plan(ReassignmentGoal.repairRacks());
+        System.out.println(plan.describe());
+        moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
+        quorate.topology().check().forEach(finding -> System.out.println(finding.describe()));
     }
 
     static void relieveTheDisk(Quorate quorate) {

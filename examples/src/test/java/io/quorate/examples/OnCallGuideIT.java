@@ -228,7 +228,7 @@ class OnCallGuideIT {
         return Objects.requireNonNull(commits.get(ORDERS)).offset();
     }
 
-    private static String printed(Runnable step) {
+    static String printed(Runnable step) {
         PrintStream console = System.out;
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         System.setOut(new PrintStream(text, true, StandardCharsets.UTF_8));
@@ -241,7 +241,7 @@ class OnCallGuideIT {
     }
 
     /** Brokers learn of a change a moment after the controller. The test's timeout ends the wait. */
-    private static void await(Callable<Boolean> condition) throws Exception {
+    static void await(Callable<Boolean> condition) throws Exception {
         while (!holds(condition)) {
             Thread.sleep(100);
         }
