@@ -81,7 +81,7 @@ final class AccessSettings {
                     listener,
                     MECHANISMS,
                     "who can log in (each mechanism that you declare also needs " + SecurityProperties.prefix(listener)
-                            + "MECHANISM.sasl.jaas.config)",
+                            + "<mechanism>.sasl.jaas.config)",
                     dropsOthers);
         }
     }
