@@ -71,6 +71,18 @@ final class MavenJars {
         }
     }
 
+    /** Only an inner cause has the HTTP status, or the error of the connection. */
+    private static String withCauses(Throwable error) {
+        String text = String.valueOf(error.getMessage());
+        for (Throwable cause = error.getCause(); cause != null; cause = cause.getCause()) {
+            String message = cause.getMessage();
+            if (message != null && !text.contains(message)) {
+                text += ": " + message;
+            }
+        }
+        return text;
+    }
+
     private List<Artifact> resolve(Context maven, List<String> roots) {
         CollectRequest collect = new CollectRequest();
         collect.setRepositories(maven.remoteRepositories());
@@ -95,7 +107,7 @@ final class MavenJars {
                             + maven.repositorySystemSession()
                                     .getLocalRepository()
                                     .getBasedir()
-                            + (maven.repositorySystemSession().isOffline() ? " (offline)" : "") + ": " + e.getMessage()
+                            + (maven.repositorySystemSession().isOffline() ? " (offline)" : "") + ": " + withCauses(e)
                             + "."
                             + unlessWritable(maven.repositorySystemSession()
                                     .getLocalRepository()

@@ -4,6 +4,9 @@ package io.quorate.testkit.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MavenSettingsTest {
     @TempDir
@@ -87,6 +92,32 @@ class MavenSettingsTest {
                 .hasMessageContainingAll("(offline)", "-Dquorate.maven.offline=false", "-Dquorate.maven.settings=");
         assertThat(online.resolve(List.of("example:a:1")))
                 .containsExactly(directory.resolve("local/example/a/1/a-1.jar"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {401, 502})
+    void aFailedDownloadNamesTheMirrorsStatus(int status) throws IOException {
+        HttpServer mirror = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        mirror.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(status, -1);
+            exchange.close();
+        });
+        mirror.start();
+        try {
+            Path settings = Files.writeString(directory.resolve("settings.xml"), """
+                    <settings><localRepository>%s</localRepository>
+                    <mirrors><mirror><id>own</id><mirrorOf>*</mirrorOf><url>http://127.0.0.1:%s</url></mirror></mirrors>
+                    </settings>
+                    """.formatted(
+                            directory.resolve("local"), mirror.getAddress().getPort()));
+            MavenJars jars = new MavenJars(properties(
+                    Map.of("quorate.maven.settings", settings.toString(), "quorate.maven.offline", "false")));
+
+            assertThatThrownBy(() -> jars.resolve(List.of("example:a:1")))
+                    .hasMessageContaining("status code: " + status);
+        } finally {
+            mirror.stop(0);
+        }
     }
 
     @Test
