@@ -138,6 +138,31 @@ class LogDirProgressTest {
     }
 
     @Test
+    void aRunThatIsContinuedCountsWhatWasCopiedBefore() {
+        afterTenMinutes = rig::detach;
+        assertThat(run(DataRate.ofBytesPerSecond(2_500_000)).describe()).contains("1 of 2 log dir moves");
+        long inFlight = cluster.logDirs.futures.values().iterator().next();
+        afterTenMinutes = () -> {};
+        rig.events.clear();
+
+        assertThat(run(DataRate.ofBytesPerSecond(2_500_000)).isSuccess()).isTrue();
+
+        assertThat(progress().get(0).copied().bytes()).isPositive().isGreaterThanOrEqualTo(inFlight);
+    }
+
+    @Test
+    void deletedRecordsAreNotLeftToCopy() {
+        cluster.partitions.values().forEach(partition -> partition.copied.put(1, 50_000L));
+
+        assertStalled(run(DataRate.ofMegabytesPerSecond(10), () -> {
+            cluster.logDirs.futures.replaceAll((move, bytes) -> 10_000L);
+            cluster.logDirs.caughtUp.addAll(cluster.logDirs.futures.keySet());
+        }));
+
+        assertThat(progress().get(progress().size() - 1).copied().bytesTotal()).isEqualTo(20_000);
+    }
+
+    @Test
     void aCancelledRunCountsTheMovesThatStay() {
         afterTenMinutes = rig::cancel;
 

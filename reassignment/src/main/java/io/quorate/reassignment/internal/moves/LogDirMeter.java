@@ -10,10 +10,14 @@ import io.quorate.reassignment.progress.ReassignmentProgress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** Compares future replicas with the replicas that they copy. Kafka queues these copies, so one is judged once it grows. Not thread-safe. */
@@ -22,12 +26,34 @@ public final class LogDirMeter {
     private final Map<Integer, TransferRate> net = new HashMap<>();
     private final Map<Integer, Long> gained = new HashMap<>();
     private final Map<LogDirMove, Lag> lags = new HashMap<>();
+    private final Set<LogDirMove> complete = new HashSet<>();
     private Map<LogDirMove, PartitionProgress> copies = Map.of();
     private long copied;
 
+    /** What was copied before this meter first saw it, which says nothing about the rate. */
+    private long carried;
+
+    private boolean hasMeasured;
+
+    /** Counts the moves that were done before the first poll, as in a resumed run. */
+    public void carry(Stream<LogDirMove> done, Map<Integer, List<LogDir>> dirs) {
+        if (!hasMeasured) {
+            carried = done.mapToLong(move -> Math.max(
+                            0,
+                            ProgressMeter.size(
+                                    dirs, move.broker(), new TopicPartition(move.topic(), move.partition()))))
+                    .sum();
+        }
+    }
+
     /** Takes the sizes of one poll. A size that is not reported stays as it was. */
     public void measure(
-            List<LogDirMove> pending, Map<Integer, List<LogDir>> dirs, Map<LogDirMove, Long> futures, long nanos) {
+            List<LogDirMove> pending,
+            Map<Integer, List<LogDir>> dirs,
+            Map<LogDirMove, ReplicaInfo> futures,
+            long nanos) {
+        hasMeasured = true;
+        complete.clear();
         Map<LogDirMove, PartitionProgress> now = new LinkedHashMap<>();
         for (LogDirMove move : pending) {
             var name = new TopicPartition(move.topic(), move.partition());
@@ -35,7 +61,13 @@ public final class LogDirMeter {
                     copies.getOrDefault(move, new PartitionProgress(name, List.of(move.broker()), 0, 0, Duration.ZERO));
             long size = ProgressMeter.size(dirs, move.broker(), name);
             long total = size < 0 ? before.bytesTotal() : size;
-            long bytes = Math.min(total, futures.getOrDefault(move, before.bytes()));
+            ReplicaInfo future = futures.get(move);
+            long bytes = Math.min(total, future == null ? before.bytes() : future.size());
+            if (future != null && future.offsetLag() == 0) {
+                // The rest of the source's first segment is deleted records, which are not copied.
+                complete.add(move);
+            }
+            carried += copies.containsKey(move) ? 0 : bytes;
             long grown = copies.containsKey(move) ? Math.max(0, bytes - before.bytes()) : 0;
             Lag lag = grown > 0 ? lags.computeIfAbsent(move, any -> new Lag(nanos)) : lags.get(move);
             if (lag != null) {
@@ -81,7 +113,8 @@ public final class LogDirMeter {
     /** The slowest broker decides the end. There is none while a broker does not gain, or a copy falls behind. */
     public ReassignmentProgress progress(Instant at, Map<MoveState, Integer> moves, long nanos) {
         Map<Integer, Long> left = new HashMap<>();
-        copies.forEach((move, copy) -> left.merge(move.broker(), copy.bytesTotal() - copy.bytes(), Long::sum));
+        copies.forEach((move, copy) ->
+                left.merge(move.broker(), complete.contains(move) ? 0 : copy.bytesTotal() - copy.bytes(), Long::sum));
         Optional<Duration> eta = left.entrySet().stream()
                 .map(of -> net.getOrDefault(of.getKey(), new TransferRate())
                         .seconds(of.getValue())
@@ -91,8 +124,10 @@ public final class LogDirMeter {
                         seconds > 0 && behindFor(Duration.ZERO, nanos).isEmpty())
                 .filter(any -> lags.values().stream().anyMatch(lag -> lag.isKnown(nanos)))
                 .map(seconds -> Duration.ofMillis(Math.round(seconds * 1000)));
-        long total = copied + left.values().stream().mapToLong(Long::longValue).sum();
-        var sum = new ReassignmentProgress.Copied(copied, total, rate.bytesPerSecond());
+        long total = carried
+                + copied
+                + left.values().stream().mapToLong(Long::longValue).sum();
+        var sum = new ReassignmentProgress.Copied(carried + copied, total, rate.bytesPerSecond());
         return new ReassignmentProgress(
                 at, ReassignmentPhase.MOVING_LOG_DIRS, moves, sum, eta, List.of(), List.copyOf(copies.values()));
     }

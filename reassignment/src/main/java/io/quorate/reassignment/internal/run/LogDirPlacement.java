@@ -335,7 +335,10 @@ public final class LogDirPlacement {
         List<LogDirMove> left =
                 pending.stream().filter(move -> !refused.containsKey(move)).toList();
         meter.excuse(stalls.caughtUp());
-        meter.measure(left, state.logDirs().orElse(Map.of()), sizes(futures), context.nanos());
+        meter.carry(
+                moves.stream().filter(move -> current(state, move).equals(Optional.of(move))),
+                state.logDirs().orElse(Map.of()));
+        meter.measure(left, state.logDirs().orElse(Map.of()), futures, context.nanos());
         int flying = (int) left.stream().filter(inFlight::contains).count();
         var counts = new HashMap<>(Map.of(
                 MoveState.DONE,

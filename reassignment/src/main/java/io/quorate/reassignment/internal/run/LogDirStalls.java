@@ -57,8 +57,8 @@ final class LogDirStalls {
                 .distinct()
                 .filter(broker -> now - advancedAt.getOrDefault(broker, now) >= limit.toNanos())
                 .map(broker -> "the log dir copies on broker " + broker + " are stalled (see its log for an offset"
-                        + " mismatch before Kafka 3.5, or an error of its AssignmentsManager on 3.7.1 to 3.8.1). First"
-                        + " cancel the run or let it time out, then restart broker " + broker + ", and plan again."
+                        + " mismatch before Kafka 3.5, or an error of its AssignmentsManager on 3.7.1 to 3.8.1). Once"
+                        + " the run has timed out or was cancelled, restart broker " + broker + ", and plan again."
                         + " On 3.7.1 to 3.8.1, a restart during a copy can lose records")
                 .toList();
     }
