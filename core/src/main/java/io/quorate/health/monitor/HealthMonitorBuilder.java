@@ -2,6 +2,7 @@
 package io.quorate.health.monitor;
 
 import io.quorate.group.ConsumerGroups;
+import io.quorate.health.BrokerFinding;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.ExpiringCertificates;
 import io.quorate.health.HealthPolicy;
@@ -37,10 +38,7 @@ public final class HealthMonitorBuilder {
     private Duration ofConfigs = Duration.ofMinutes(5);
     private Duration ofLogDirs = Duration.ofMinutes(1);
     private @Nullable HealthPolicy policy;
-    private Predicate<ClusterHealth> readyWhile = health -> health.findings().stream()
-            .allMatch(finding -> finding instanceof ExpiringCertificates
-                    || finding.status() == HealthStatus.HEALTHY
-                    || finding.status() == HealthStatus.DEGRADED);
+    private @Nullable Predicate<ClusterHealth> readyWhile;
     private @Nullable Predicate<String> groups = groupId -> true;
     private Predicate<String> readCommitted = groupId -> false;
     private @Nullable BrokerProbe probe;
@@ -145,6 +143,8 @@ public final class HealthMonitorBuilder {
     /**
      * Sets the condition for {@link HealthMonitor#readiness}. By default, a cluster is ready if it is healthy or degraded (working with a
      * reduced safety margin). The default ignores {@link ExpiringCertificates}, because a running application keeps its open connections.
+     * With {@link #topics} and no {@link #policy} of your own, it also ignores how many brokers are offline, because the partitions of those
+     * topics show whether the application can work.
      *
      * @param goodEnough tests the health of the last snapshot
      * @return this builder
@@ -285,7 +285,17 @@ public final class HealthMonitorBuilder {
                 groupReader(),
                 new MonitorScope(time, topics, assumeVisible, spareZooKeeper),
                 probe);
-        return new HealthMonitor(source, settings(), listeners.copy(), readyWhile);
+        return new HealthMonitor(
+                source, settings(), listeners.copy(), readyWhile != null ? readyWhile : defaultReadiness());
+    }
+
+    Predicate<ClusterHealth> defaultReadiness() {
+        boolean onlyTopicsCount = topics != null && policy == null;
+        return health -> health.findings().stream()
+                .allMatch(finding -> finding instanceof ExpiringCertificates
+                        || (onlyTopicsCount && finding instanceof BrokerFinding.BrokersMissing)
+                        || finding.status() == HealthStatus.HEALTHY
+                        || finding.status() == HealthStatus.DEGRADED);
     }
 
     private Function<Admin, ConsumerGroups.Builder> groupReader() {

@@ -166,6 +166,9 @@ public final class StartUpResult implements OperationResult {
                 warnings,
                 declared,
                 drift -> "warning: " + drift.describe()
+                        + (drift instanceof TopicDrift.RuleBroken && declared.contains(drift.topic())
+                                ? "; " + drift.remedy()
+                                : "")
                         + suggestion(drift).map("; "::concat).orElse(""),
                 byTopic);
         return Stream.of(

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.TopicReadiness;
 import io.quorate.time.ManualTime;
@@ -135,6 +136,25 @@ class OwnTopicsTest {
 
     private static Gap late(String subject) {
         return new Gap(subject, Gap.Kind.UNREACHABLE, "timed out");
+    }
+
+    @Test
+    void anApplicationStaysReadyWithoutARackOfTwoBrokersWhileItsTopicsWork() {
+        HealthMonitorBuilder builder = HealthMonitor.builder(Map.of("bootstrap.servers", "127.0.0.1:1"));
+        ClusterHealth spread = withoutBrokers8And9(List.of(1, 2, 9), List.of(1, 2));
+        assertThat(builder.defaultReadiness()).rejects(spread);
+
+        assertThat(builder.topics(Set.of("orders")).defaultReadiness())
+                .accepts(spread)
+                .rejects(withoutBrokers8And9(List.of(1, 8, 9), List.of(1)));
+        assertThat(builder.policy(HealthPolicy.defaults()).defaultReadiness()).rejects(spread);
+    }
+
+    private ClusterHealth withoutBrokers8And9(List<Integer> replicas, List<Integer> isr) {
+        source.topics =
+                List.of(topic("orders", partition(0, replicas, isr), partition(1, List.of(2, 3, 8), List.of(2, 3))));
+        monitor.look();
+        return monitor.latest().orElseThrow().health();
     }
 
     @Test
