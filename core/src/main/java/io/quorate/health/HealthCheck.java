@@ -83,6 +83,7 @@ public final class HealthCheck {
         throttles.leftBehind().ifPresent(findings::add);
         RetentionAtRisk.find(now, partitions.holders(), policy).ifPresent(findings::add);
         RetentionOverridden.find(now).ifPresent(findings::add);
+        RetentionDiffers.find(now).ifPresent(findings::add);
         DefaultsIgnored.find(now).ifPresent(findings::add);
         // Unreadable topics have a finding of their own.
         if (now.topics().value().isPresent() && !now.claims().equals(Observed.present(List.of()))) {

@@ -12,6 +12,7 @@ public sealed interface SettingFinding extends HealthFinding
                 ExpiringCertificates,
                 UnreadCertificates,
                 RetentionAtRisk,
+                RetentionDiffers,
                 RetentionOverridden,
                 SettingFinding.Claimed,
                 SettingFinding.StaticQuorum,

@@ -109,6 +109,26 @@ class BrokerSettingsFindingsTest {
                 .staticLogDefaults(Map.of(1, configs(Source.STATIC_BROKER, file))));
     }
 
+    /** A broker that was observed without a retention has Kafka's seven days. */
+    @ParameterizedTest
+    @CsvSource({
+        "log.retention.hours=168, log.retention.hours=720, true",
+        "log.retention.hours=168, log.retention.ms=-1, true",
+        "log.retention.hours=1, log.retention.minutes=60, false",
+        "log.retention.hours=-1, log.retention.ms=-1, false",
+        "log.retention.hours=1, log.retention.ms=3600000 log.retention.hours=2, false",
+        "log.retention.hours=720, log.roll.hours=2, true",
+        "log.retention.hours=168, log.roll.hours=2, false"
+    })
+    void differentRetentionTimesAreReportedAndTheClusterStaysHealthy(String one, String two, boolean reported) {
+        ClusterHealth health = Seen.check(Seen.healthy().toBuilder()
+                .brokerConfigs(Observed.present(
+                        Map.of(1, configs(Source.STATIC_BROKER, one), 2, configs(Source.STATIC_BROKER, two)))));
+
+        assertThat(health.findingIds().contains("retention-differs")).isEqualTo(reported);
+        assertThat(health.status()).isEqualTo(HealthStatus.HEALTHY);
+    }
+
     @Test
     void anAcceptedRetentionAtRiskChangesNoStatus() {
         ClusterState state = withBroker(

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -82,6 +83,7 @@ class FindingsDocumentedTest {
                     new RetentionOverridden.Times(
                             259_200_000L, 2_592_000_000L, RetentionOverridden.Kind.CLUSTER_BELOW_FILE),
                     List.of(1, 2))),
+            new RetentionDiffers(new TreeMap<>(Map.of(604_800_000L, List.of(1), 2_592_000_000L, List.of(2, 3)))),
             new DefaultsIgnored(Map.of(2, List.of("log.retention.ms", "num.replica.fetchers"))),
             new ExpiringCertificates(
                     Map.of(1, Clusters.NOW.plusSeconds(3600), 2, Clusters.NOW.minusSeconds(60)), Clusters.NOW),
