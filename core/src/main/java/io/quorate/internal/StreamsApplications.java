@@ -39,6 +39,13 @@ public final class StreamsApplications {
         return topic.endsWith("-changelog") || topic.endsWith("-repartition");
     }
 
+    /** The topics that hold the state of a group; empty if it has none, or is no Streams application. */
+    public List<String> changelogs(String group) {
+        return internalTopics.getOrDefault(group, List.of()).stream()
+                .filter(topic -> topic.endsWith("-changelog"))
+                .toList();
+    }
+
     /** A clause for each application that more partitions may stop; {@code readers} are the groups that read the topic. */
     public List<String> ofGrowth(String topic, Collection<String> readers) {
         return dependents(topic, readers)

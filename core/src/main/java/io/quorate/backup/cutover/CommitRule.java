@@ -2,6 +2,7 @@
 package io.quorate.backup.cutover;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.StreamsApplications;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +24,13 @@ final class CommitRule {
     CutoverItem judge() {
         cutover.readGroups(findings);
         int compared = 0;
+        // An application loads the changelogs that the target has, whether or not this check selects them.
+        var streams = new StreamsApplications(
+                cutover.source().groups().orElse(Map.of()).keySet(),
+                cutover.target().state().topics().orElse(Map.of()).keySet());
         for (Map.Entry<String, Map<TopicPartition, Long>> group :
                 cutover.commits().entrySet()) {
+            List<String> changelogs = streams.changelogs(group.getKey());
             for (Map.Entry<TopicPartition, Long> one : group.getValue().entrySet()) {
                 // One that is not there is told by another rule.
                 Optional<Long> there = cutover.targetCommit(group.getKey(), one.getKey());
@@ -33,7 +39,7 @@ final class CommitRule {
                     String subject = "group " + group.getKey() + " in " + one.getKey();
                     cutover.mirrored(one.getKey())
                             .ifPresentOrElse(
-                                    log -> new Commit(subject, log, one.getValue(), there.get()).judge(),
+                                    log -> new Commit(subject, log, one.getValue(), there.get(), changelogs).judge(),
                                     () -> findings.unread(subject, "its log could not be read in both clusters"));
                 }
             }
@@ -49,16 +55,18 @@ final class CommitRule {
         private final MirroredLog log;
         private final long here;
         private final long there;
+        private final List<String> changelogs;
         private final List<RecordStamp> unread;
         private final Optional<RecordStamp> next;
         private final Optional<RecordStamp> resumed;
         private final Optional<Long> exact;
 
-        Commit(String subject, MirroredLog log, long here, long there) {
+        Commit(String subject, MirroredLog log, long here, long there, List<String> changelogs) {
             this.subject = subject;
             this.log = log;
             this.here = here;
             this.there = there;
+            this.changelogs = changelogs;
             this.unread = log.source.from(here).stream()
                     .filter(record -> !log.isCompacted(record))
                     .toList();
@@ -164,6 +172,11 @@ final class CommitRule {
                     || exact.filter(offset -> resumed.get().offset() >= offset).isPresent()) {
                 return;
             }
+            boolean equalLag = log.countable
+                    && log.source.log().end() - here == log.target.log().end() - there;
+            if (!changelogs.isEmpty() && (exact.isPresent() || !equalLag)) {
+                repeatsIntoState();
+            }
             Optional<RecordStamp> from = log.restamped ? resumed.flatMap(log::originalOf) : resumed;
             Optional<RecordStamp> to =
                     log.source.next(here).or(log.source.log()::lastRecord).or(log.target.log()::lastRecord);
@@ -186,6 +199,19 @@ final class CommitRule {
                 }
                 longest = again.compareTo(longest) > 0 ? again : longest;
             }
+        }
+
+        /** Not a failure, because only its owner knows whether the application's updates are idempotent. */
+        private void repeatsIntoState() {
+            findings.undecided(
+                    log.topic,
+                    subject,
+                    "resumes at offset " + there
+                            + " at the target, so Kafka Streams may count records twice: its state ("
+                            + Text.list(changelogs) + ") already includes those before offset " + here
+                            + " of the source",
+                    reset().orElse("Let the application catch up at the source, and stop it again")
+                            + ", or use acceptUnknown if repeats do not change its state");
         }
 
         private void unknown(String why) {

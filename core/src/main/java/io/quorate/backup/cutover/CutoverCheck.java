@@ -218,6 +218,7 @@ public final class CutoverCheck {
         /**
          * Sets how far a group's position on the target may be behind its position on the source. The distance is measured by record
          * timestamps. After the cutover, the group rereads the records between the two positions. The default is 1 minute.
+         * Within the budget, repeats still leave the rule unknown for a Kafka Streams application with a changelog topic on the target.
          *
          * @param most the maximum duration; must be positive
          * @return this builder

@@ -5,7 +5,9 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.internal.Approval;
 import io.quorate.internal.PlannedSteps;
+import io.quorate.internal.StreamsApplications;
 import io.quorate.internal.Tiering;
+import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,10 +66,34 @@ public final class RestorePlanner {
                         .decide(steps);
             }
         }
+        if (options.offsets() == OffsetRestore.BY_TIMESTAMP) {
+            warnOfStreamsState(backup, target, steps);
+        }
         selection.ifPresent(any -> steps.keep("ACLs, quotas, and all that the restore does not name"));
         List<RestoreStep> decided =
                 PlannedSteps.withBasis(steps.steps(), RestoreFacts.of(target.state(), steps.warnings()));
         return new RestorePlan(backup, target.cluster().clusterId(), options, decided, steps.kept());
+    }
+
+    /** Even a group without lag repeats a record, because its saved time is that of the last one. */
+    private static void warnOfStreamsState(ClusterBackup backup, RestoreTarget target, Steps steps) {
+        var streams = new StreamsApplications(
+                backup.groups().orElse(Map.of()).keySet(),
+                target.state().topics().orElse(Map.of()).keySet());
+        for (RestoreStep step : steps.steps()) {
+            if (step instanceof RestoreStep.CommitOffsets commit
+                    && !streams.changelogs(commit.group()).isEmpty()
+                    && commit.commits().keySet().stream()
+                            .flatMap(partition -> target.state().topic(partition.topic()).stream())
+                            .anyMatch(topic -> !IdentityRules.isSameTopic(backup, target, topic))) {
+                steps.warn(
+                        commit.item(),
+                        "offsets found by timestamp may repeat records that its state ("
+                                + Text.list(streams.changelogs(commit.group()))
+                                + ") already includes, so Kafka Streams may count them twice. Before you start it,"
+                                + " reset the group to its exact offsets (docs/backup.md#offsets-in-a-copy)");
+            }
+        }
     }
 
     @FunctionalInterface

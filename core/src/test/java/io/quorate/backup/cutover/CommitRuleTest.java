@@ -9,9 +9,11 @@ import static io.quorate.backup.cutover.Move.next;
 import static io.quorate.backup.cutover.Move.notRead;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -134,6 +136,43 @@ class CommitRuleTest {
         assertThat(move.item(CutoverRule.COMMITS_NOT_AHEAD).describe())
                 .startsWith("PASS")
                 .contains("0 committed offsets compared");
+    }
+
+    @Test
+    void repeatsOfAGroupWithAChangelogMustBeAccepted() {
+        Move move = withTopic(atEndOfSource(), "billing-counts-changelog");
+
+        assertThat(move.item(CutoverRule.COMMITS_NOT_AHEAD).describe())
+                .startsWith("UNKNOWN")
+                .contains("billing-counts-changelog", "resumes at offset 88", "at the target to offset 100");
+        assertThat(move.check(Move.builder().acceptUnknown(CutoverRule.COMMITS_NOT_AHEAD, "orders", "idempotent"))
+                        .item(CutoverRule.COMMITS_NOT_AHEAD))
+                .isInstanceOf(CutoverItem.Accepted.class);
+    }
+
+    @Test
+    void aGroupWithAChangelogIsToldToCatchUpIfItsExactOffsetIsUnknown() {
+        assertThat(withTopic(new Move(), "billing-counts-changelog")
+                        .item(CutoverRule.COMMITS_NOT_AHEAD)
+                        .describe())
+                .startsWith("UNKNOWN")
+                .contains("catch up at the source");
+    }
+
+    @Test
+    void aGroupWithoutRepeatsOrWithoutStatePasses() {
+        assertThat(List.of(
+                        withTopic(atTarget(90, 190), "billing-counts-changelog"),
+                        withTopic(new Move(), "billing-keys-repartition"),
+                        withTopic(new Move(), "shop-counts-changelog")))
+                .extracting(move -> move.item(CutoverRule.COMMITS_NOT_AHEAD))
+                .hasOnlyElementsOfType(CutoverItem.Passed.class);
+    }
+
+    private static Move withTopic(Move move, String name) {
+        var partition = Clusters.partition(0, List.of(1), List.of(1));
+        return move.targetState(state ->
+                state.topics(Clusters.topics(Clusters.topic("orders", partition), Clusters.topic(name, partition))));
     }
 
     private static Move atTarget(long commit, long number) {
