@@ -12,6 +12,7 @@ import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
 import io.quorate.records.Records;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
@@ -244,18 +245,29 @@ public final class GroupChanges {
         if (partitions.isEmpty()) {
             return List.of();
         }
-        if (resets.isShareGroup(groupId)) {
-            return AdminErrors.gaps(
-                    AdminCalls.writeAndRecheck(
-                            partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()),
-                            topics -> ShareOffsets.delete(calls, groupId, topics),
-                            topics -> recheck(
-                                    resets.commits(groupId),
-                                    (commits, topic) -> Recheck.appliedIf(commits.keySet().stream()
-                                            .noneMatch(partition ->
-                                                    partition.topic().equals(topic))))),
-                    topic -> "offsets of group " + groupId + " in topic " + topic);
-        }
+        return resets.isShareGroup(groupId)
+                ? deleteShareOffsets(groupId, partitions)
+                : deleteConsumerOffsets(groupId, partitions);
+    }
+
+    private static Set<String> topicsOf(Set<TopicPartition> partitions) {
+        return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    }
+
+    private List<Gap> deleteShareOffsets(String groupId, Set<TopicPartition> partitions) {
+        return AdminErrors.gaps(
+                AdminCalls.writeAndRecheck(
+                        topicsOf(partitions),
+                        topics -> ShareOffsets.delete(calls, groupId, topics),
+                        topics -> recheck(
+                                resets.commits(groupId),
+                                (commits, topic) -> Recheck.appliedIf(commits.keySet().stream()
+                                        .noneMatch(
+                                                partition -> partition.topic().equals(topic))))),
+                topic -> "offsets of group " + groupId + " in topic " + topic);
+    }
+
+    private List<Gap> deleteConsumerOffsets(String groupId, Set<TopicPartition> partitions) {
         return AdminErrors.gaps(
                 AdminCalls.writeAndRecheck(
                         partitions,
@@ -332,12 +344,39 @@ public final class GroupChanges {
     }
 
     /**
-     * {@return the result of {@link #deleteOffsets}: a success if every committed offset was deleted}
+     * {@return the result of {@link #deleteOffsets}: a success if every committed offset was deleted} Unlike that method, this one
+     * deletes nothing and fails if a share group would also lose its offset in a partition that is not named.
+     *
      * @param groupId the group
      * @param partitions the partitions whose committed offsets are deleted
      */
     public OperationResult deleteCommits(String groupId, Set<TopicPartition> partitions) {
-        return OperationResult.ofFailures(deleteOffsets(groupId, partitions));
+        if (partitions.isEmpty()) {
+            return OperationResult.ofFailures(List.of());
+        }
+        if (!resets.isShareGroup(groupId)) {
+            return OperationResult.ofFailures(deleteConsumerOffsets(groupId, partitions));
+        }
+        String subject = "offsets of share group " + groupId;
+        var starts = ShareOffsets.read(calls, List.of(groupId)).only().observed(subject);
+        Set<String> topics = topicsOf(partitions);
+        List<String> others = starts.orElse(Map.of()).entrySet().stream()
+                .filter(start -> start.getValue().isPresent())
+                .map(Map.Entry::getKey)
+                .filter(partition -> topics.contains(partition.topic()) && !partitions.contains(partition))
+                .map(TopicPartition::toString)
+                .sorted()
+                .toList();
+        if (!others.isEmpty()) {
+            String reason =
+                    "not deleted, because Kafka deletes them only for whole topics, so the group could skip records in "
+                            + Text.named("partition", others)
+                            + ". Reset the named partitions instead; or export the offsets"
+                            + " (OffsetsCsv), call deleteOffsets, and import those to keep before a consumer starts";
+            return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Kind.FAILED, reason)));
+        }
+        return OperationResult.ofFailures(
+                starts.isComplete() ? deleteShareOffsets(groupId, partitions) : starts.gaps());
     }
 
     /**

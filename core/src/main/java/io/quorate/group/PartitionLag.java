@@ -28,7 +28,7 @@ public sealed interface PartitionLag {
     /**
      * The committed offset is below the log start offset: retention deleted records before the group consumed them.
      *
-     * @param lost the log start offset minus the committed offset
+     * @param lost the log start offset minus the committed offset; for a share group, minus the later offsets that it has acknowledged too
      * @param remaining the log end offset minus the log start offset
      */
     record BelowLogStart(long lost, long remaining) implements PartitionLag {}

@@ -137,7 +137,8 @@ final class ResetDecision {
                 problem(
                         ResetProblem.Kind.GROUP_MISSING,
                         subject,
-                        "the group does not exist; correct the name, or use createGroup() in the request");
+                        "the group does not exist; correct the name, or use createGroup() in the request. That creates a"
+                                + " classic group, which share consumers cannot join: create a share group with Admin.alterShareGroupOffsets");
             }
             return;
         }

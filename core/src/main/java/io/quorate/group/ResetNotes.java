@@ -42,7 +42,8 @@ final class ResetNotes {
                 .ifPresent(names -> notes.add("not reset, because the target has no offsets for them: " + names));
         Set<TopicPartition> outside = changes.stream()
                 .filter(change -> change.logEnd() >= 0)
-                .filter(change -> change.to() < change.logStart() || change.to() > change.logEnd())
+                // The brokers move a share group to the log start.
+                .filter(change -> (change.to() < change.logStart() && !seen.isShare()) || change.to() > change.logEnd())
                 .map(OffsetChange::partition)
                 .collect(Collectors.toSet());
         names(outside, partition -> true)

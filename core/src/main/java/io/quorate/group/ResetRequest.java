@@ -228,6 +228,9 @@ public final class ResetRequest {
          * Allows the reset to create a missing group as an empty classic group. By default, the reset of a missing group is refused,
          * because Kafka would create a group for a misspelled name.
          *
+         * <p>Consumers and Streams applications can join that group with any protocol, but share consumers cannot. Create a share group
+         * with {@code Admin.alterShareGroupOffsets} instead.
+         *
          * @return this builder
          */
         public Builder createGroup() {

@@ -120,6 +120,13 @@ record SeenGroup(
 
     /** What the brokers count of a share group is less than to the end of the log. */
     private static PartitionLag lag(PartitionLag toEnd, OptionalLong counted) {
+        if (toEnd instanceof PartitionLag.BelowLogStart below && counted.isPresent()) {
+            // The stored start offset trails the acknowledgements, and only unacknowledged records can be lost.
+            long lost = Math.min(below.lost(), counted.getAsLong() - below.remaining());
+            return lost > 0
+                    ? new PartitionLag.BelowLogStart(lost, below.remaining())
+                    : new PartitionLag.Lag(Math.max(0, counted.getAsLong()));
+        }
         return toEnd instanceof PartitionLag.Lag && counted.isPresent()
                 ? new PartitionLag.Lag(Math.max(0, counted.getAsLong()))
                 : toEnd;

@@ -74,7 +74,7 @@ final class OffsetRules {
                 } else if (there != null || steps.isAbsent(item, ofItsType)) {
                     steps.saved(SECTION, GapSubjects.withoutMarkerChecks(group.offsets()))
                             .ifPresent(offsets -> {
-                                group(id, offsets, Optional.ofNullable(there), steps);
+                                group(id, isShare(group), offsets, Optional.ofNullable(there), steps);
                                 withoutCommit(id, group, Optional.ofNullable(there), steps);
                             });
                 }
@@ -98,7 +98,12 @@ final class OffsetRules {
         return seen.value().map(value -> Observed.of(value, gaps)).orElse(seen);
     }
 
-    private void group(String id, Map<TopicPartition, OffsetBackup> saved, Optional<GroupBackup> there, Steps steps) {
+    private void group(
+            String id,
+            boolean share,
+            Map<TopicPartition, OffsetBackup> saved,
+            Optional<GroupBackup> there,
+            Steps steps) {
         Map<TopicPartition, CommittedOffset> now = Map.of();
         if (there.isPresent()) {
             if (!there.get().offsets().isComplete()) {
@@ -117,7 +122,7 @@ final class OffsetRules {
             TopicPartition partition = entry.getKey();
             RestoreItem item = item(id, Optional.of(partition));
             CommittedOffset current = now.get(partition);
-            Wanted wanted = wanted(item, partition, entry.getValue(), current);
+            Wanted wanted = wanted(item, partition, entry.getValue(), current, share);
             if (wanted instanceof Doubted doubted) {
                 steps.warn(item, doubted.warning());
                 steps.accept(item, doubted.accepted());
@@ -137,8 +142,10 @@ final class OffsetRules {
             } else if (wanted instanceof At at) {
                 if (current == null) {
                     commits.put(partition, at.commit());
-                } else if (current.offset() == at.commit().offset() && isActive(there)) {
-                    anySame = true; // members commit an offset again with other metadata
+                } else if (current.offset() == at.commit().offset() && (share || isActive(there))) {
+                    // Members commit an offset again with other metadata. A write erases a share group's
+                    // acknowledgements.
+                    anySame = true;
                 } else {
                     commits.put(partition, at.commit());
                     before.put(partition, current.offset());
@@ -149,8 +156,7 @@ final class OffsetRules {
             steps.keep("the offsets of " + Phrases.group(id) + " in " + Text.count(ahead, "partition")
                     + ", where it is ahead of the backup");
         }
-        @Nullable GroupBackup group = backup.groups().orElse(Map.of()).get(id);
-        RestoreStep.CommitOffsets step = group != null && isShare(group)
+        RestoreStep.CommitOffsets step = share
                 ? new RestoreStep.CommitOffsets(id, commits, before, SHARE)
                 : new RestoreStep.CommitOffsets(id, commits, before);
         finish(step, there, anySame, steps);
@@ -221,7 +227,11 @@ final class OffsetRules {
     private record Inapplicable(String reason, String remedy) implements Wanted {}
 
     private Wanted wanted(
-            RestoreItem item, TopicPartition partition, OffsetBackup saved, @Nullable CommittedOffset current) {
+            RestoreItem item,
+            TopicPartition partition,
+            OffsetBackup saved,
+            @Nullable CommittedOffset current,
+            boolean share) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
         long offset = saved.commit().offset();
         if (topic == null || partition.partition() >= topic.partitionCount()) {
@@ -249,6 +259,12 @@ final class OffsetRules {
                             "plan again when it has a leader; if its brokers are lost, elect one (elections().planUnclean)");
         }
         LogRange range = log.value().get();
+        boolean expired = byTime
+                ? saved.log().filter(then -> offset < then.start()).isPresent()
+                : sameTopic && offset < range.start();
+        if (share && expired && (current == null || current.offset() <= range.start())) {
+            return current == null ? atLogStart(offset, range) : new Reached(false);
+        }
         if (byTime) {
             return byTime(item, partition, saved, range, current);
         }
@@ -265,6 +281,15 @@ final class OffsetRules {
                         Reasons.concat(
                                 Steps.consent(item, List.of(Risk.DATA_LOSS)),
                                 " if you know that it is the same topic; or, " + BY_TIME));
+    }
+
+    /** The brokers move a share group from an expired offset to the log start. Without an offset, it starts at the end by default. */
+    private static Wanted atLogStart(long expired, LogRange range) {
+        return new Doubted(
+                new At(new CommittedOffset(range.start(), Optional.empty(), "")),
+                "offset " + expired + " has expired, so the share group resumes at the log start, " + range.start()
+                        + ", and receives every record from there, even if it has acknowledged it before",
+                List.of());
     }
 
     private boolean hasIds(Topic topic) {

@@ -347,6 +347,45 @@ class OffsetRulesTest {
         }
     }
 
+    @Test
+    void movesAShareGroupToTheLogStartOnlyIfItsOffsetHasExpiredAndItHasNone() {
+        source.billed(6);
+        sharing(source, 6, 4);
+        target.topics.putAll(source.topics);
+        assertThat(plan(RestoreOptions.defaults()).describe())
+                .contains("orders-0 6")
+                .doesNotContain("expired");
+
+        Uuid id = Objects.requireNonNull(source.topics.get("orders")).id();
+        target.topics.put(
+                "orders",
+                new SimulatedTopic(id, List.of(List.of(1)), List.of(new SimulatedCluster.Log(8, List.of(103L, 104L)))));
+        assertThat(plan(RestoreOptions.defaults()).describe()).contains("orders-0 8", "offset 6 has expired");
+        for (long current : List.of(2L, 6L, 8L, 9L)) {
+            sharing(target, current, 4);
+            assertThat(warnings(plan(RestoreOptions.defaults()))).isEmpty();
+        }
+    }
+
+    @Test
+    void keepsTheAcknowledgementsOfAShareGroupWhoseLeaderEpochAloneDiffers() {
+        source.billed(6);
+        target.topics.putAll(source.topics);
+        sharing(source, 6, 4);
+        sharing(target, 6, 5);
+
+        assertThat(plan(RestoreOptions.defaults()).writes()).isEmpty();
+    }
+
+    private static void sharing(SimulatedCluster cluster, long offset, int epoch) {
+        cluster.groups.put(
+                "billing",
+                new SimulatedCluster.Group(
+                        GroupType.SHARE,
+                        GroupPhase.EMPTY,
+                        Map.of(ORDERS_0, new CommittedOffset(offset, Optional.of(epoch), ""))));
+    }
+
     private RestorePlan plan(RestoreOptions options) {
         return target.plan(source.backup(), options);
     }
