@@ -29,7 +29,7 @@ final class GeneratedDefaults {
         List<TopologyFinding> found = new ArrayList<>();
         generated.forEach((key, value) -> Stream.concat(
                         BrokerKeys.withoutListener(key).stream(), InheritedConfigs.synonyms(key).stream())
-                .filter(topology.properties()::containsKey)
+                .filter(hidden -> topology.properties().containsKey(hidden))
                 .filter(hidden -> !value.equalsIgnoreCase(
                         InheritedConfigs.converted(hidden, topology.properties().getOrDefault(hidden, ""))))
                 .forEach(hidden -> found.add(new PropertyFinding(

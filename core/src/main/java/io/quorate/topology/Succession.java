@@ -22,8 +22,9 @@ final class Succession {
         before.nodes().forEach((id, former) -> former.pod().ifPresent(pod -> pods.put(id, pod)));
         pods.keySet().retainAll(declared.nodes().keySet());
         builder.fixedPods = Map.copyOf(pods);
-        builder.existingVoters =
-                before.voters().stream().filter(declared.nodes()::containsKey).collect(Collectors.toUnmodifiableSet());
+        builder.existingVoters = before.voters().stream()
+                .filter(id -> declared.nodes().containsKey(id))
+                .collect(Collectors.toUnmodifiableSet());
         builder.nodes.clear();
         builder.nodes.addAll(withRacks(before, declared));
         builder.nodes.replaceAll(node -> node.withOrigin(before.origin(node)));

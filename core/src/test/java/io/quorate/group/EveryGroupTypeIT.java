@@ -55,7 +55,6 @@ import org.junit.jupiter.params.provider.EnumSource;
             "group.streams.initial.rebalance.delay.ms=0"
         })
 class EveryGroupTypeIT {
-    private static final Instant START = Instant.now().minusSeconds(3600);
 
     @ParameterizedTest
     @EnumSource(names = {"CLASSIC", "CONSUMER", "SHARE", "STREAMS"})
@@ -73,6 +72,7 @@ class EveryGroupTypeIT {
     }
 
     private static final class Steps {
+        private final Instant firstRecordAt = Instant.now().minusSeconds(3600);
         private final Quorate quorate;
         private final GroupChanges changes;
         private final RealGroup group;
@@ -141,8 +141,9 @@ class EveryGroupTypeIT {
         }
 
         void isReset() throws Exception {
-            ResetPlan plan = changes.plan(ResetRequest.builder(id, new ResetTarget.Timestamp(START.plusSeconds(420)))
-                    .build());
+            ResetPlan plan =
+                    changes.plan(ResetRequest.builder(id, new ResetTarget.Timestamp(firstRecordAt.plusSeconds(420)))
+                            .build());
             assertThat(plan.describe()).contains("rereads 40");
             changes.apply(changes.restorePlan(plan.toJson())).requireSuccess();
             changes.applyAll(changes.planAll(Map.of(id, new ResetTarget.Shift(10))))
@@ -244,7 +245,7 @@ class EveryGroupTypeIT {
             var stuck = new ConsumerGroup(
                     id, seen.type(), GroupPhase.STABLE, OptionalInt.of(1), seen.partitions(), seen.assignedTopics());
             assertThat(new GroupWindows()
-                            .add(Observed.present(Map.of(id, stuck)), START)
+                            .add(Observed.present(Map.of(id, stuck)), firstRecordAt)
                             .orElseThrow()
                             .values())
                     .extracting(GroupHealth::isLosingRecords)
@@ -266,8 +267,8 @@ class EveryGroupTypeIT {
             List<Future<?>> sent = new ArrayList<>();
             try (var producer = new KafkaProducer<>(config, new IntegerSerializer(), new IntegerSerializer())) {
                 for (int i = from; i < until; i++) {
-                    sent.add(producer.send(
-                            new ProducerRecord<>(topic, 0, START.plusSeconds(i).toEpochMilli(), i, i)));
+                    sent.add(producer.send(new ProducerRecord<>(
+                            topic, 0, firstRecordAt.plusSeconds(i).toEpochMilli(), i, i)));
                 }
             }
             for (Future<?> one : sent) {

@@ -48,11 +48,11 @@ class CutOffLeaderIT {
 
     private static TestCluster cluster;
 
-    private final AcknowledgedRecords records = new AcknowledgedRecords(cluster);
-    private final KafkaProducer<String, String> producer = records.producer("1");
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger sends = new AtomicInteger();
     private final List<Suffering> cuts = new CopyOnWriteArrayList<>();
+    private AcknowledgedRecords records;
+    private KafkaProducer<String, String> producer;
     private Future<?> traffic;
 
     @BeforeAll
@@ -80,6 +80,8 @@ class CutOffLeaderIT {
 
     @BeforeEach
     void startTraffic() throws Exception {
+        records = new AcknowledgedRecords(cluster);
+        producer = records.producer("1");
         Recovery.of(cluster).await(LIMIT);
         records.write("all");
         traffic = timer.scheduleWithFixedDelay(
