@@ -287,7 +287,8 @@ final class OffsetRules {
     private static Wanted atLogStart(long expired, LogRange range) {
         return new Doubted(
                 new At(new CommittedOffset(range.start(), Optional.empty(), "")),
-                "offset " + expired + " has expired, so the share group resumes at the log start, " + range.start()
+                "the saved offset " + expired + " has expired, so the share group resumes at the log start, "
+                        + range.start()
                         + ", and receives every record from there, even if it has acknowledged it before",
                 List.of());
     }
@@ -313,7 +314,12 @@ final class OffsetRules {
             boolean wasOutside = saved.log()
                     .filter(log -> !log.contains(saved.commit().offset()))
                     .isPresent();
-            return wasOutside ? new Inapplicable(reason, RESET) : notFound.apply(reason, RESET);
+            return wasOutside
+                    ? new Inapplicable(
+                            reason
+                                    + ", which was outside its log, so consumers without a commit follow auto.offset.reset and may skip records",
+                            RESET + ", with createGroup() and topics(...) if it does not exist")
+                    : notFound.apply(reason, RESET);
         }
         Observed<Long> found = target.byTime()
                 .get(new PartitionTime(partition, saved.recordTime().get()));

@@ -11,10 +11,12 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.testkit.fault.Recovery;
 import io.quorate.upgrade.Upgrades;
+import io.quorate.upgrade.internal.roll.ServerLog;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,7 +101,13 @@ class EphemeralQuorumIT {
                 Await.until(() -> assertThatCode(() -> new Socket(listener.host(), listener.port()).close())
                         .doesNotThrowAnyException());
             }
-            Recovery.of(cluster).await(LIMIT);
+            assertThatCode(() -> Recovery.of(cluster).await(LIMIT))
+                    .as(() -> VOTERS.stream()
+                            .map(node ->
+                                    ServerLog.lastError(new TestClusterLifecycle(cluster), node, Pattern.compile(".")))
+                            .toList()
+                            .toString())
+                    .doesNotThrowAnyException();
             records.assertAllKept();
 
             assertThat(upgrades.rollBack(plan).await(LIMIT).describe()).contains("ROLLED_BACK");
