@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.FailedLogins;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,8 @@ final class AccessComparison {
             return "use a newer kafka-clients";
         }
         return switch (gap.kind()) {
-            case DENIED -> "use a principal with DESCRIBE and DESCRIBE_CONFIGS on the cluster";
+            case DENIED ->
+                FailedLogins.remedyOr(gap, "use a principal with DESCRIBE and DESCRIBE_CONFIGS on the cluster");
             case UNSUPPORTED -> howToEnable + ", or remove them from the policy";
             default -> "retry when the brokers respond";
         };

@@ -259,7 +259,7 @@ public final class Claims implements AutoCloseable {
      * @throws ClaimException if one of those claims is lost
      */
     public void requireParentsHeld() {
-        parents.forEach(HeldClaim::requireHeld);
+        new HeldClaim(null, "", parents, false).requireHeld();
     }
 
     /** Internal use only. This enum is public because Quorate's runs need it. The enum says what a run is about to do with its nodes. */
@@ -330,7 +330,7 @@ public final class Claims implements AutoCloseable {
     }
 
     private Lease lease(TopicDescription topic, Claim claim, Predicate<Claim> isRival) {
-        parents.forEach(HeldClaim::requireHeld);
+        requireParentsHeld();
         Lease.Attempt attempt = guarded(
                 "claim " + claim.subject(), () -> Lease.take(log(topic), claim, expiry, isRival.and(this::isForeign)));
         return attempt.lease()
@@ -376,7 +376,8 @@ public final class Claims implements AutoCloseable {
         Reply<TopicDescription> topic =
                 calls.topics().describe(List.of(Claim.TOPIC), found -> found).only();
         AdminErrors.Kind error = topic.error().map(AdminErrors::classify).orElse(null);
-        if (error == AdminErrors.Kind.NOT_FOUND || (error == AdminErrors.Kind.DENIED && !isHidden.test(visibility()))) {
+        if (error == AdminErrors.Kind.NOT_FOUND
+                || (topic.error().filter(AdminErrors::isMissingAcl).isPresent() && !isHidden.test(visibility()))) {
             return Optional.empty();
         }
         return Optional.of(topic.get());

@@ -2,6 +2,7 @@
 package io.quorate.claim;
 
 import io.quorate.internal.claim.Lease;
+import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -71,12 +72,19 @@ public final class HeldClaim implements AutoCloseable {
         return id().equals(claimId) || parents.stream().anyMatch(parent -> parent.includes(claimId));
     }
 
+    /** A copy without the type of its cause: no run can take its caller's claim anew, so none must wait for a login to do so. */
+    private Optional<String> lossAsParent() {
+        return loss().map(String::new);
+    }
+
     private Optional<String> loss() {
         Optional<String> own = lease == null || (announced && !lease.isBroken()) ? Optional.empty() : lease.loss();
-        return own.map(why -> "Stopped, because the claim on " + subject + " is lost: " + why
-                        + ". Another tool may be at work now. Read the cluster again before you continue.")
+        return own.map(why -> Reasons.from(
+                        "Stopped, because the claim on " + subject + " is lost: " + why
+                                + ". Another tool may be at work now. Read the cluster again before you continue.",
+                        why))
                 .or(() -> parents.stream()
-                        .flatMap(parent -> parent.loss().stream())
+                        .flatMap(parent -> parent.lossAsParent().stream())
                         .findFirst());
     }
 

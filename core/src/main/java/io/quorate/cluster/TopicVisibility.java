@@ -89,9 +89,11 @@ public final class TopicVisibility {
         // An ACL that hides a particular name contradicts the acknowledgement, even if the topic's broker is down.
         boolean singledOut =
                 reason.kind() == Gap.Kind.DENIED && reason.subject().startsWith(Gap.topicSubject(""));
-        String remedy = singledOut
-                ? "Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it"
-                : "Fix that or, if this principal may describe every topic, acknowledge it with assumeAllTopicsVisible() on the builder of Quorate or ClusterObserver";
+        String remedy = Reasons.isOfFailedLogin(reason.cause())
+                ? "Correct the login"
+                : singledOut
+                        ? "Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it"
+                        : "Fix that or, if this principal may describe every topic, acknowledge it with assumeAllTopicsVisible() on the builder of Quorate or ClusterObserver";
         String cause = "cannot verify that the topic list is complete (" + reason.subject() + ": " + reason.cause()
                 + "). " + remedy;
         return new TopicVisibility(

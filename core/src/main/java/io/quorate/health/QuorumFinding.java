@@ -3,6 +3,7 @@ package io.quorate.health;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.ReplacedVoter;
+import io.quorate.internal.FailedLogins;
 import io.quorate.internal.LostBroker;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
@@ -56,7 +57,8 @@ public sealed interface QuorumFinding extends HealthFinding {
         @Override
         public String remedy() {
             return switch (gap.kind()) {
-                case DENIED -> "Grant the principal DESCRIBE on the cluster.";
+                case DENIED ->
+                    FailedLogins.caused(gap) ? FailedLogins.ADVICE : "Grant the principal DESCRIBE on the cluster.";
                 case NOT_ASKED -> "Include Section.QUORUM in the observation.";
                 default ->
                     "Start controllers until a majority is running; check their logs and the network between brokers"

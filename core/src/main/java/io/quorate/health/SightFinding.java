@@ -3,6 +3,7 @@ package io.quorate.health;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.DiagnosedGap;
+import io.quorate.internal.FailedLogins;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -30,7 +31,8 @@ public sealed interface SightFinding extends HealthFinding {
         public String what() {
             return DiagnosedGap.in(gap)
                     .map(found -> "Cannot connect. " + found.summary())
-                    .orElse("No broker responded (" + gap.kind() + ": " + gap.cause() + ").");
+                    .orElse((FailedLogins.caused(gap) ? "The login failed (" : "No broker responded (") + gap.kind()
+                            + ": " + gap.cause() + ").");
         }
 
         @Override
@@ -47,8 +49,11 @@ public sealed interface SightFinding extends HealthFinding {
         public String remedy() {
             return DiagnosedGap.in(gap)
                     .map(DiagnosedGap::remedy)
-                    .orElse("Check that the brokers are running, and that their disks are not full. Then check"
-                            + " bootstrap.servers, the security settings and the network from this host.");
+                    .orElse(
+                            FailedLogins.caused(gap)
+                                    ? FailedLogins.ADVICE
+                                    : "Check that the brokers are running, and that their disks are not full. Then check"
+                                            + " bootstrap.servers, the security settings and the network from this host.");
         }
     }
 
@@ -100,7 +105,9 @@ public sealed interface SightFinding extends HealthFinding {
         @Override
         public String remedy() {
             return gaps.stream()
-                    .map(gap -> DiagnosedGap.in(gap).map(DiagnosedGap::remedy).orElseGet(() -> remedy(gap.kind())))
+                    .map(gap -> DiagnosedGap.in(gap)
+                            .map(DiagnosedGap::remedy)
+                            .orElseGet(() -> FailedLogins.caused(gap) ? FailedLogins.ADVICE : remedy(gap.kind())))
                     .distinct()
                     .collect(Collectors.joining(" "));
         }

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.FailedLogins;
 import io.quorate.internal.GapSubjects;
 import io.quorate.internal.ZooKeeperMode;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class SightRules {
                     "quorum: ZooKeeper itself is not checked", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper"));
         }
         List<Gap> denied = state.topicConfigs().gaps().stream()
-                .filter(gap -> gap.kind() == Gap.Kind.DENIED)
+                .filter(gap -> gap.kind() == Gap.Kind.DENIED && !FailedLogins.caused(gap))
                 .filter(gap -> GapSubjects.topicOf(gap)
                         .flatMap(state::topic)
                         .filter(SightRules::isInSync)

@@ -26,7 +26,7 @@ public record DiagnosedGap(String summary, String remedy) {
                 : new Gap(
                         gap.subject(),
                         gap.kind(),
-                        gap.cause().substring(0, gap.cause().indexOf(SUMMARY)));
+                        Reasons.from(gap.cause().substring(0, gap.cause().indexOf(SUMMARY)), gap.cause()));
     }
 
     public static Optional<DiagnosedGap> in(Gap gap) {

@@ -74,7 +74,9 @@ public final class ReplicaLists {
                 .map(index -> doubt(topic, index, reassignments)
                         + ", so new partitions could get too many replicas; reassign those of a lost broker, and add"
                         + " partitions when all replicas are in sync"
-                        + (gap.kind() == Gap.Kind.DENIED ? ", or grant DESCRIBE on the cluster" : ""));
+                        + (gap.kind() == Gap.Kind.DENIED && !FailedLogins.caused(gap)
+                                ? ", or grant DESCRIBE on the cluster"
+                                : ""));
     }
 
     /** Why an unconfirmed partition may be one that is being reassigned. */

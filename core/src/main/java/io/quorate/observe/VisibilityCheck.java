@@ -86,7 +86,7 @@ final class VisibilityCheck {
         Map<String, KafkaException> failures = probe(hosted);
         Set<String> hidden = new HashSet<>();
         failures.forEach((name, error) -> {
-            if (AdminErrors.classify(error) == AdminErrors.Kind.DENIED) {
+            if (AdminErrors.isMissingAcl(error)) {
                 hidden.add(name);
             }
         });
@@ -122,7 +122,7 @@ final class VisibilityCheck {
         names.removeIf(name -> !TOPIC_NAME.matcher(name).matches());
         Map<String, KafkaException> failures = probe(names);
         KafkaException ofAnyName = failures.get(Visibility.UNUSED_NAME);
-        if (ofAnyName != null && AdminErrors.classify(ofAnyName) == AdminErrors.Kind.DENIED) {
+        if (ofAnyName != null && AdminErrors.isMissingAcl(ofAnyName)) {
             return Optional.of(new Gap("topics", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on all topics"));
         }
         return AdminErrors.gaps(failures, Gap::topicSubject).stream().findFirst();

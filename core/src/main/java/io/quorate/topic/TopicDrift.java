@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.FailedLogins;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
@@ -127,10 +128,12 @@ public sealed interface TopicDrift extends Finding {
         public String remedy() {
             return switch (gap.kind()) {
                 case DENIED ->
-                    gap.subject().equals(TopicValidation.REASSIGNMENTS)
-                            ? "grant this principal DESCRIBE on the cluster (ACL),"
-                                    + " or reassign the replicas of a lost broker and check again when all are in sync"
-                            : "grant this principal DESCRIBE and DESCRIBE_CONFIGS on the topic (ACLs)";
+                    FailedLogins.remedyOr(
+                            gap,
+                            gap.subject().equals(TopicValidation.REASSIGNMENTS)
+                                    ? "grant this principal DESCRIBE on the cluster (ACL),"
+                                            + " or reassign the replicas of a lost broker and check again when all are in sync"
+                                    : "grant this principal DESCRIBE and DESCRIBE_CONFIGS on the topic (ACLs)");
                 case UNREACHABLE -> "check that the brokers are running and reachable, then retry";
                 case VANISHED -> "the topic is being created or deleted; retry";
                 case UNSUPPORTED ->

@@ -4,6 +4,7 @@ package io.quorate.health.monitor;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.FailedLogins;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,9 @@ final class DeniedConfigs {
         for (String topic : wanted) {
             Optional.ofNullable(denied.get(topic)).ifPresent(gaps::add);
             gaps.stream()
-                    .filter(gap ->
-                            gap.kind() == Gap.Kind.DENIED && gap.subject().equals(Gap.topicConfigsSubject(topic)))
+                    .filter(gap -> gap.kind() == Gap.Kind.DENIED
+                            && !FailedLogins.caused(gap)
+                            && gap.subject().equals(Gap.topicConfigsSubject(topic)))
                     .forEach(gap -> denied.put(topic, gap));
         }
         return read.topicConfigs()

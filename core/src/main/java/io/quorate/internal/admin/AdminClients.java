@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.cluster.Endpoint;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -56,5 +58,15 @@ public final class AdminClients {
                 .anyMatch(metric -> metric.metricName().name().equals("connection-count")
                         && metric.metricValue() instanceof Number open
                         && open.doubleValue() > 0);
+    }
+
+    /**
+     * Whether a new client fails to log in at this broker or, if its address is unknown, at each of several bootstrap servers.
+     * False for an application's own client, whose settings are unknown.
+     */
+    public static boolean refusesNewLogin(Admin admin, int brokerId, Optional<Endpoint> address, Duration timeout) {
+        return AdminConnection.of(admin)
+                .filter(own -> own.refusesNewLogin(brokerId, address, timeout))
+                .isPresent();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.cluster.Endpoint;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.lang.reflect.InvocationHandler;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.admin.AbstractOptions;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +106,32 @@ final class AdminConnection implements InvocationHandler, ZooKeeperGuard.Connect
     @Override
     public boolean mayUseZooKeeper(Duration limit) {
         return store.mayBeZooKeeper(calls(), limit);
+    }
+
+    boolean refusesNewLogin(int brokerId, Optional<Endpoint> address, Duration timeout) {
+        List<Endpoint> tried = address.map(List::of).orElseGet(() -> Addresses.of(resolved));
+        return (address.isPresent() || tried.size() > 1)
+                && tried.stream().allMatch(one -> isRefusedVia(one, brokerId, timeout));
+    }
+
+    private boolean isRefusedVia(Endpoint address, int brokerId, Duration timeout) {
+        try {
+            Admin client = factory.apply(Map.of(
+                    ClientSettings.BOOTSTRAP, Addresses.format(address), "client.dns.lookup", "use_all_dns_ips"));
+            try {
+                return new AdminCalls(client, timeout)
+                        .withoutRetries()
+                        .configs()
+                        .describe(ConfigCalls.broker(brokerId))
+                        .error()
+                        .filter(AdminErrors::isFailedLogin)
+                        .isPresent();
+            } finally {
+                client.close(Duration.ZERO);
+            }
+        } catch (KafkaException e) {
+            return AdminErrors.isFailedLogin(e);
+        }
     }
 
     private Object connections() {
@@ -200,7 +228,7 @@ final class AdminConnection implements InvocationHandler, ZooKeeperGuard.Connect
         slowCheck = thread;
     }
 
-    /** A failure is transient, because the same settings were accepted before. */
+    /** A failure other than that of the login is transient, because the same settings were accepted before. */
     private synchronized Optional<KafkaException> replaceClient() {
         if (!closed && current.isDown()) {
             try {
@@ -212,7 +240,10 @@ final class AdminConnection implements InvocationHandler, ZooKeeperGuard.Connect
                 current = next;
                 undecided = null;
             } catch (KafkaException e) {
-                return Optional.of(new TimeoutException(e.getMessage(), e.getCause()));
+                return Optional.of(
+                        AdminErrors.isFailedLogin(e)
+                                ? new SaslAuthenticationException(e.getMessage(), e.getCause())
+                                : new TimeoutException(e.getMessage(), e.getCause()));
             }
         }
         return Optional.empty();

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -57,7 +59,7 @@ public final class AdminErrors {
         RETRIABLE,
         /** No response arrived, so a write may have been applied: read before writing again. */
         OUTCOME_UNKNOWN,
-        /** Authentication or authorization failed. Waiting does not help. */
+        /** Authentication or authorization failed. Only a run waits for the former: see {@link LoginWait}. */
         DENIED,
         /** The cluster does not offer the call. */
         UNSUPPORTED,
@@ -127,7 +129,13 @@ public final class AdminErrors {
 
     /** Whether a denial comes from the TLS handshake or the SASL authentication, and not from a missing ACL. */
     public static boolean isFailedLogin(Throwable error) {
-        return unwrap(error) instanceof AuthenticationException;
+        // A client whose login module gets no token or ticket cannot even be created.
+        return unwrap(error) instanceof AuthenticationException
+                || ClientFailures.causes(error).anyMatch(LoginException.class::isInstance);
+    }
+
+    public static boolean isMissingAcl(Throwable error) {
+        return unwrap(error) instanceof AuthorizationException;
     }
 
     /** Whether the client cannot connect until somebody changes a setting, for example because it has the wrong protocol. */
@@ -174,7 +182,9 @@ public final class AdminErrors {
                         .map(wait -> " Retry in " + (wait.toSeconds() + 1)
                                 + " s, or raise the controller_mutation_rate quota.")
                         .orElse("");
-        return Reasons.causedBy(text, error);
+        return ClientFailures.causes(error).anyMatch(AdminErrors::isFailedLogin)
+                ? Reasons.ofFailedLogin(Reasons.causedBy(text, error), SaslAuthenticationException::new)
+                : Reasons.causedBy(text, error);
     }
 
     /** Whether a text begins with the {@link #reason} of an error of exactly this type. */

@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
@@ -199,7 +200,9 @@ public final class ClientFailures {
     }
 
     private static Throwable copy(Throwable link, String reason, @Nullable Throwable cause) {
-        Throwable copy = new KafkaException(link.getClass().getName() + ": " + reason, cause);
+        Throwable copy = link instanceof LoginException
+                ? new LoginException(reason).initCause(cause)
+                : new KafkaException(link.getClass().getName() + ": " + reason, cause);
         copy.setStackTrace(link.getStackTrace());
         return copy;
     }

@@ -2,7 +2,11 @@
 package io.quorate.internal.admin;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyStore;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -12,14 +16,16 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 
-/** Public only for Kafka, which creates it. Guards the engines of the application's own factory, or of Kafka's. */
+/** Public only for Kafka, which creates it. Guards the engines of the application's own factory, or of Kafka's, whose stores it reloads. */
 public final class GuardedSslEngineFactory implements SslEngineFactory {
     private static final String FACTORY = "ssl.engine.factory.class";
     private static final String DELEGATE = "quorate." + FACTORY;
     private static final String DEFAULT = "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory";
 
     @SuppressWarnings("NullAway.Init") // Kafka calls configure first
-    private SslEngineFactory delegate;
+    private volatile SslEngineFactory delegate;
+
+    private volatile Map<String, Object> settings = Map.of();
 
     static void install(Map<String, Object> own, Map<String, Object> resolved) {
         try {
@@ -36,15 +42,41 @@ public final class GuardedSslEngineFactory implements SslEngineFactory {
     public void configure(Map<String, ?> configs) {
         Class<?> type = (Class<?>) Objects.requireNonNull(configs.get(DELEGATE));
         try {
-            delegate = type.asSubclass(SslEngineFactory.class).getConstructor().newInstance();
+            SslEngineFactory next =
+                    type.asSubclass(SslEngineFactory.class).getConstructor().newInstance();
+            next.configure(configs);
+            delegate = next;
         } catch (ReflectiveOperationException e) {
             throw new KafkaException("Could not create the " + FACTORY + " " + type.getName(), e);
         }
-        delegate.configure(configs);
+        settings = new HashMap<>(configs);
+    }
+
+    /** Kafka's factory notices a changed store, but only brokers ask it. */
+    private void reloadStores() {
+        try {
+            if (delegate.getClass().getName().equals(DEFAULT)
+                    && delegate.shouldBeRebuilt(settings)
+                    && !isCutOff("ssl.keystore.location")
+                    && !isCutOff("ssl.truststore.location")) {
+                configure(settings);
+            }
+        } catch (IOException | RuntimeException e) {
+            // The file may be half written. The previous one stays in use, and the next connection tries again.
+        }
+    }
+
+    /** Kafka would load a PEM file up to its last whole certificate. */
+    private boolean isCutOff(String key) throws IOException {
+        String text = settings.get(key) instanceof String file
+                ? Files.readString(Path.of(file), StandardCharsets.ISO_8859_1)
+                : "";
+        return text.lastIndexOf("-----BEGIN") > text.lastIndexOf("-----END");
     }
 
     @Override
     public SSLEngine createClientSslEngine(String host, int port, String identification) {
+        reloadStores();
         return new GuardedSslEngine(delegate.createClientSslEngine(host, port, identification));
     }
 

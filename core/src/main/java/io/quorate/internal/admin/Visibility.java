@@ -64,7 +64,7 @@ public final class Visibility {
                     ? mayAllowWithoutAcls()
                     : matching.stream().anyMatch(acl -> !acl.pattern().name().equals("*"));
         } catch (KafkaException e) {
-            return !AdminErrors.isSecurityDisabled(e) && AdminErrors.classify(e) != AdminErrors.Kind.DENIED;
+            return !AdminErrors.isSecurityDisabled(e) && !AdminErrors.isMissingAcl(e);
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
 
-/** One of Kafka's {@code Admin} clients, which is closed once it can connect to nothing and has no call left. Thread-safe. */
+/** One of Kafka's {@code Admin} clients, which is closed once it can connect or log in to nothing and has no call left. Thread-safe. */
 final class WatchedAdmin {
     private static final long TICK_MILLIS = 150;
     /** A client tries all the brokers that it knows before it pauses, so several pauses show that none accepts connections. */
@@ -20,11 +20,13 @@ final class WatchedAdmin {
     private final LongSupplier open;
     private final LongSupplier established;
     private final LongSupplier ended;
+    private final LongSupplier refused;
     private final AtomicInteger pending = new AtomicInteger();
     private final CountDownLatch closed = new CountDownLatch(1);
     private Deadline reserved = Deadline.after(Duration.ZERO);
     private volatile boolean down = true;
     private volatile boolean answered;
+    private volatile long refusedBeforeAnswer;
 
     /** It counts as down until it is watched. */
     WatchedAdmin(Admin admin) {
@@ -32,6 +34,9 @@ final class WatchedAdmin {
         this.open = metric(admin, "connection-count");
         this.established = metric(admin, "connection-creation-total");
         this.ended = metric(admin, "connection-close-total");
+        LongSupplier first = metric(admin, "failed-authentication-total");
+        LongSupplier later = metric(admin, "failed-reauthentication-total");
+        this.refused = () -> first.getAsLong() + later.getAsLong();
     }
 
     /** A client that does not rebootstrap logs little, and would find brokers again that its successor does not know, so it stays. */
@@ -67,6 +72,7 @@ final class WatchedAdmin {
         var unused = call.whenComplete((value, error) -> {
             if (error == null) {
                 answered = true;
+                refusedBeforeAnswer = refused.getAsLong();
             }
             pending.decrementAndGet();
         });
@@ -105,6 +111,8 @@ final class WatchedAdmin {
             while (!closed.await(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
                 if (down) {
                     closeIfIdle();
+                } else if (open.getAsLong() == 0 && refused.getAsLong() > refusedBeforeAnswer) {
+                    down = true; // it would repeat the login every second, even without a call
                 } else if (established.getAsLong() > successes) {
                     failed = 0;
                 } else if (open.getAsLong() == 0 && ended.getAsLong() > ends && ++failed == FAILED_TICKS) {

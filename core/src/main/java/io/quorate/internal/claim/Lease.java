@@ -3,6 +3,8 @@ package io.quorate.internal.claim;
 
 import io.quorate.cluster.Claim;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.LoginWait;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -154,8 +156,11 @@ public final class Lease implements AutoCloseable {
         }
         if (lapse == null && renewed.isOlderThan(term)) {
             KafkaException cause = failure;
-            lapse = "it was not renewed for " + Text.duration(term)
-                    + (cause == null ? "; this process may have been paused" : ": " + AdminErrors.reason(cause));
+            lapse = Reasons.concat(
+                    "it was not renewed for " + Text.duration(term),
+                    cause == null
+                            ? "; this process may have been paused"
+                            : Reasons.concat(": ", AdminErrors.reason(cause)));
         }
         return closing.getCount() == 0 || log.isClosed() ? Optional.of("it was closed") : Optional.ofNullable(lapse);
     }
@@ -208,6 +213,11 @@ public final class Lease implements AutoCloseable {
                     && !log.isClosed()
                     && (persistent || loss().isEmpty())) {
                 pause = renew() ? interval : AFTER_FAILURE;
+                if (LoginWait.failureIn(failure).isPresent()) {
+                    // Attempts can lock an account, and an open producer makes one every second.
+                    producer.close(Duration.ZERO);
+                    pause = renewed.isOlderThan(term) ? DEFAULT_EXPIRY : interval;
+                }
             }
             if (closing.getCount() == 0 || !log.isClosed()) {
                 remove(log.key(id()));
@@ -244,7 +254,7 @@ public final class Lease implements AutoCloseable {
     private void remove(String key) {
         try {
             var unused = log.send(producer, key, null);
-        } catch (KafkaException e) {
+        } catch (KafkaException | IllegalStateException e) { // a failed login closes the producer
             LOGGER.debug("Could not remove claim {}, which will expire", key, e);
         }
     }

@@ -46,6 +46,22 @@ public final class Reasons {
         return copy;
     }
 
+    /** Marks a reason for the layers that do not classify errors. It keeps its type, or else gets the given one. */
+    public static String ofFailedLogin(String text, Function<String, Throwable> otherwise) {
+        return typed(new String(text), new FailedLogin(TYPES.getOrDefault(new Key(text), otherwise)));
+    }
+
+    public static boolean isOfFailedLogin(String text) {
+        return TYPES.get(new Key(text)) instanceof FailedLogin;
+    }
+
+    private record FailedLogin(Function<String, Throwable> type) implements Function<String, Throwable> {
+        @Override
+        public Throwable apply(String message) {
+            return type.apply(message);
+        }
+    }
+
     /** The text with the type of the first Kafka API error in the chain of causes. */
     public static String causedBy(String text, Throwable error) {
         return Stream.iterate(error, Objects::nonNull, Throwable::getCause)

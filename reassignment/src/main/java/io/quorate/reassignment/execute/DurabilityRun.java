@@ -74,7 +74,7 @@ final class DurabilityRun {
 
     DurabilityRun(DurabilityPlan plan, ReassignmentExecutor executor, RunControl control, DurabilityListener listener) {
         this.plan = plan;
-        this.gateway = executor.leftovers().gateway();
+        this.gateway = control.waiting(executor.leftovers().gateway());
         this.control = control;
         this.listener = listener;
         this.executor = executor;
@@ -99,6 +99,7 @@ final class DurabilityRun {
                 "Durability run started (clusterId: {}, steps: {})",
                 plan.clusterId(),
                 plan.steps().size());
+        control.allowLoginWaits();
         Outcome outcome;
         Optional<KafkaOperationException> failure = Optional.empty();
         try {

@@ -135,7 +135,7 @@ public final class ReassignmentExecutor {
 
     /** The executor of one run, which stops as soon as its claim is lost. */
     ReassignmentExecutor(ReassignmentExecutor shared, RunClaims claims, Map<String, String> parent) {
-        this(shared, shared.leftovers.guarded(claims::requireHeld, claims::requireHeld), shared.rates, parent, claims);
+        this(shared, shared.leftovers.guarded(claims::beforePoll, claims::beforeWrite), shared.rates, parent, claims);
     }
 
     private ReassignmentExecutor(
@@ -369,15 +369,16 @@ public final class ReassignmentExecutor {
                 listener.onEvent(event);
             });
             Leftovers owned = leftovers.guarded(session::requireOwnership, session::requireOwnership);
-            var keeper = new ThrottleKeeper(owned.throttles(), session, rates, control, reporter);
+            ClusterGateway waiting = control.waiting(owned.gateway());
+            var keeper = new ThrottleKeeper(
+                    new WaitingThrottles(owned.throttles(), control.logins()), session, rates, control, reporter);
             keeper.watch(found.throttles());
             Map<String, String> fields = new TreeMap<>(parent);
             fields.put(RunRates.FIELD, rates.toJson());
-            var receivers = new ReceiverGuard(
-                    owned.gateway(), control.time(), plan.request().dataLossAllowedOn());
+            var receivers =
+                    new ReceiverGuard(waiting, control.time(), plan.request().dataLossAllowedOn());
             return new ReassignmentRun(
-                    new RunContext(
-                            plan, owned.gateway(), session, control, limits, keeper, reporter, claims, receivers),
+                    new RunContext(plan, waiting, session, control, limits, keeper, reporter, claims, receivers),
                     found.table(),
                     takeover,
                     before,

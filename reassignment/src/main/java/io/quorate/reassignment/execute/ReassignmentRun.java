@@ -28,6 +28,7 @@ import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.internal.run.RunHistory;
+import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
@@ -149,6 +150,7 @@ final class ReassignmentRun {
         ReassignmentProgress progress;
         Duration took;
         context.control().reportStallsTo(context.reporter()::stalled);
+        context.control().allowLoginWaits();
         try {
             try (JournalSession journal = context.journal()) {
                 end = end();
@@ -193,10 +195,13 @@ final class ReassignmentRun {
                     recordRequests();
                 }
             } catch (JournalOwnershipException | ClaimException e) {
-                throw e;
+                return withoutLogin(context.control().logins().givenUp().orElseThrow(() -> e));
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
-                if (context.control().hasLostSight(e)) {
+                Optional<String> login = context.control().logins().givenUp();
+                if (login.isPresent()) {
+                    return withoutLogin(login.get());
+                } else if (context.control().hasLostSight(e)) {
                     // A suspended process sees a timeout first, but its user must learn that the claim is lost.
                     context.claims().requireHeld();
                     return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
@@ -216,6 +221,21 @@ final class ReassignmentRun {
         } catch (ClaimException e) {
             return new Ending(Outcome.FAILED, LEFT_RUNNING, Optional.of(e));
         }
+    }
+
+    /** Nothing can be cancelled or cleaned up, so the journal tells the next process what was requested. */
+    private Ending withoutLogin(String reason) {
+        try {
+            recordRequests();
+        } catch (JournalException e) {
+            facts.add("Repeat your last request to the resumed run, because it was not recorded: " + e.getMessage());
+        }
+        return context.control().requested() == Stop.DETACH
+                ? new Ending(Outcome.DETACHED, List.of(), Optional.empty())
+                : new Ending(
+                        Outcome.FAILED,
+                        LEFT_RUNNING,
+                        Optional.of(new OperationHaltedException("running a reassignment", List.of(reason), null)));
     }
 
     /** The caller may have changed the throttle, or cancelled, just before it detached. The next process must know. */

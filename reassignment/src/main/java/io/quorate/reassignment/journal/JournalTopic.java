@@ -2,6 +2,7 @@
 package io.quorate.reassignment.journal;
 
 import io.quorate.internal.Consumers;
+import io.quorate.internal.FailedLogins;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
@@ -226,7 +227,7 @@ final class JournalTopic {
     }
 
     JournalException unreachable(KafkaException e) {
-        if (AdminErrors.classify(e) == AdminErrors.Kind.DENIED && !AdminErrors.isFailedLogin(e)) {
+        if (AdminErrors.isMissingAcl(e)) {
             // The errors of the producer and the consumer do not name the ACL.
             return new JournalException(
                     "Access to the journal was denied: " + AdminErrors.reason(e)
@@ -237,7 +238,11 @@ final class JournalTopic {
         return new JournalException(
                 "Could not reach the journal in topic " + topic + ": "
                         + AdminErrors.reason(ClientContext.of(clientConfig).explain(e))
-                        + ". No step runs unless it is recorded there; try again when the topic has a leader and enough in-sync replicas.",
+                        + ". No step runs unless it is recorded there; "
+                        + (AdminErrors.isFailedLogin(e)
+                                ? FailedLogins.REMEDY
+                                : "try again when the topic has a leader and enough in-sync replicas")
+                        + ".",
                 e);
     }
 }

@@ -12,8 +12,10 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.TargetReplicas;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +129,33 @@ class OneFaultTest {
             assertThat(run.cluster.cordoned.isEmpty() || text.contains("cordoned"))
                     .as(text)
                     .isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Job.class)
+    void aLoginThatFailsForFourMinutesChangesNothing(Job job) {
+        Run expected = new Run(job);
+        Outcome outcome = expected.with(1, CallFault.none()).throwIfFailed().outcome();
+        for (int call = 1; call <= expected.cluster.calls(); call++) {
+            Run run = new Run(job);
+            run.rig.events.clear();
+            ReassignmentResult result = run.with(call, CallFault.before(() -> {
+                if (!run.rig.events.isEmpty()) { // the run has started
+                    Instant end = run.rig.time.now().plusSeconds(240);
+                    Runnable failure = () -> {
+                        throw new SaslAuthenticationException("The token has expired");
+                    };
+                    run.cluster.under(
+                            () -> run.rig.time.now().isBefore(end) ? CallFault.before(failure) : CallFault.none());
+                    failure.run();
+                }
+            }));
+
+            assertThat(result.outcome())
+                    .as("call %s: %s", call, result.describe())
+                    .isEqualTo(outcome);
+            assertThat(run.state()).as("call %s", call).isEqualTo(expected.state());
         }
     }
 

@@ -11,6 +11,7 @@ import io.quorate.upgrade.internal.run.ParallelRunner;
 import io.quorate.upgrade.internal.run.ProgressTracker;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunLogins;
 import io.quorate.upgrade.internal.run.RunSettings;
 import io.quorate.upgrade.internal.run.RunSignals;
 import io.quorate.upgrade.journal.JournalSession;
@@ -60,8 +61,15 @@ record RunLauncher(
             RunJournal run = requireCluster(new RunJournal(session, time), plan.clusterId());
             RunSignals signals = new RunSignals(time, settings.polling().longest());
             ProgressTracker tracker = new ProgressTracker(time, listener, Changes.secrets(plan.request()));
-            RunContext context =
-                    new RunContext(plan, gateway, lifecycle, new ReleaseUpdate(), run, settings, signals, tracker);
+            RunContext context = new RunContext(
+                    plan,
+                    RunLogins.waiting(gateway, signals),
+                    lifecycle,
+                    new ReleaseUpdate(),
+                    run,
+                    settings,
+                    signals,
+                    tracker);
             Optional<Outcome> known = completed.apply(context);
             if (known.isPresent()) {
                 session.close();

@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.text.Reasons;
 import io.quorate.result.Finding;
 import java.util.Map;
 
@@ -65,7 +66,8 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
      * @return the reason
      */
     public static GateReason notObserved(Gap gap) {
-        return of(new UnsafeReason.NotObserved(gap));
+        GateReason reason = of(new UnsafeReason.NotObserved(gap));
+        return new GateReason(reason.kind, reason.subject, Reasons.from(reason.saw, gap.cause()), reason.remedy);
     }
 
     /** {@return whether this reason can go away when the cluster's state changes, so that waiting may help} */

@@ -7,6 +7,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.internal.run.ClusterGateway;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Records the calls of a run to a simulated cluster, and makes some of them fail in the way that the real gateway reports it. */
@@ -32,6 +34,7 @@ final class FaultyCalls {
     final List<String> calls = new ArrayList<>();
     private final SimulatedCluster cluster;
     private int faultAt = Integer.MAX_VALUE;
+    private boolean isLogin;
     private Part part = Part.REQUEST;
     private Gap.Kind kind = Gap.Kind.UNREACHABLE;
 
@@ -73,6 +76,11 @@ final class FaultyCalls {
     void denyFrom(int index, Part failing) {
         timeOut(index, failing);
         kind = Gap.Kind.DENIED;
+    }
+
+    /** Makes {@link #failure} a failed login. */
+    void failLogins() {
+        isLogin = true;
     }
 
     void reset() {
@@ -140,6 +148,7 @@ final class FaultyCalls {
         }
         return switch (call) {
             case "answers" -> false;
+            case "loginFailure" -> Optional.of(gap().cause()).filter(any -> isLogin);
             case "denial", "logSizes" -> Optional.empty();
             case "versions" -> Map.of();
             case "finalizedFeatures", "minIsrDefaults", "ignoredDefaults", "brokerSettings", "groups" ->
@@ -165,10 +174,15 @@ final class FaultyCalls {
     }
 
     private Gap gap() {
-        return new Gap("a simulated call", kind, error().toString());
+        return isLogin
+                ? AdminErrors.gap("a simulated call", error())
+                : new Gap("a simulated call", kind, error().toString());
     }
 
     private KafkaException error() {
+        if (isLogin) {
+            return new SaslAuthenticationException("The token has expired");
+        }
         return kind == Gap.Kind.DENIED ? new ClusterAuthorizationException(ACL) : new TimeoutException("Timed out.");
     }
 }

@@ -81,7 +81,9 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
     }
 
     private static void refuseUnlessItMayPass(TopicPartition partition, KafkaException error) {
-        if (!CallErrors.mayPass(error) && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
+        if (AdminErrors.isFailedLogin(error)) {
+            throw error;
+        } else if (!CallErrors.mayPass(error) && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
             throw new HaltException(
                     WHAT, List.of("Kafka refused to cancel the reassignment of " + partition + ": " + error));
         }

@@ -143,7 +143,7 @@ final class LeaderEpochRenewal {
             KafkaException error = errors.get(name);
             if (error == null) {
                 forget(name);
-            } else if (!CallErrors.mayPass(error)) {
+            } else if (!CallErrors.mayPass(error) && !AdminErrors.isFailedLogin(error)) {
                 giveUp(name, AdminErrors.reason(error));
             }
         }

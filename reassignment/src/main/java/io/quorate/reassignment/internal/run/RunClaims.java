@@ -4,6 +4,7 @@ package io.quorate.reassignment.internal.run;
 import io.quorate.claim.ClaimException;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.Claim;
+import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.moves.Route;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * The claims of a run: on the brokers that it copies between or has throttled, and on none while it only waits, so that another tool can repair
@@ -100,6 +102,35 @@ public final class RunClaims implements AutoCloseable {
     public void requireHeld() {
         gateway.requireParentClaims();
         claims.forEach(HeldClaim::requireHeld);
+    }
+
+    /** A write must not rest on what was read under an expired claim. A run reads again after a timeout. */
+    public void beforeWrite() {
+        List<HeldClaim> before = List.copyOf(claims);
+        beforePoll();
+        if (!before.equals(claims)) {
+            throw new TimeoutException("Not sent, because the run had to claim its brokers anew.");
+        }
+    }
+
+    /** Like {@link #requireHeld}, but claims that expired during a failed login are taken anew, unless another tool has the brokers by now. */
+    public void beforePoll() {
+        try {
+            requireHeld();
+        } catch (ClaimException e) {
+            if (LoginWait.failureIn(e).isEmpty()) {
+                throw e;
+            }
+            gateway.requireParentClaims();
+            // Claims that have not expired yet would be rivals of the new one.
+            List<HeldClaim> live = claims.stream().filter(HeldClaim::isHeld).toList();
+            live.forEach(HeldClaim::close);
+            claims.removeAll(live);
+            HeldClaim again = gateway.claim(holdsCluster ? Set.of() : Set.copyOf(held), purpose);
+            claims.forEach(HeldClaim::close);
+            claims.clear();
+            claims.add(again);
+        }
     }
 
     /**

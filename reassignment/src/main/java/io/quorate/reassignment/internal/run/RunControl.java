@@ -5,6 +5,7 @@ import io.github.resilience4j.core.IntervalFunction;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.jar.RequiredJar;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Reasons;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -100,6 +102,7 @@ public final class RunControl {
     static final Object WAITING = new Object();
 
     private final Time time;
+    private final LoginWait logins;
     private final Duration stallTimeout;
     private final Duration poll;
     private final Optional<TimeWindow> window;
@@ -119,6 +122,7 @@ public final class RunControl {
     public RunControl(Time time, Duration stallTimeout, Duration poll, Optional<TimeWindow> window) {
         this.window = window;
         this.time = time;
+        this.logins = new LoginWait(time);
         this.stallTimeout = stallTimeout;
         this.poll = poll;
         this.began = time.nanos();
@@ -131,6 +135,10 @@ public final class RunControl {
                 cancelled = true;
             }
             requested = stop;
+        }
+        // A rollback may take as long as the move, so it waits out later failures.
+        if (stop == Stop.CANCEL ? logins.isWaiting() : stop != Stop.DRAIN) {
+            logins.end();
         }
     }
 
@@ -152,6 +160,23 @@ public final class RunControl {
         stalls = listener;
     }
 
+    /** For a run that has started, and so has logged in. The waits are reported as stalls. */
+    public void allowLoginWaits() {
+        logins.allowWhile(() -> true, why -> stalls.accept(why.isEmpty() ? List.of() : List.of(why)));
+    }
+
+    public LoginWait logins() {
+        return logins;
+    }
+
+    /** The gateway that waits out a failed login. After a write that rests on a poll, the whole poll is repeated instead. */
+    public ClusterGateway waiting(ClusterGateway gateway) {
+        return logins.around(
+                ClusterGateway.class,
+                Set.of("reassign", "addVoter", "removeVoter", "setMinIsr"),
+                (method, arguments) -> method.invoke(gateway, arguments));
+    }
+
     public Duration stallTimeout() {
         return stallTimeout;
     }
@@ -167,7 +192,9 @@ public final class RunControl {
 
     /** Whether a failure only means that the run has lost sight of copies, which may well be healthy. */
     public boolean hasLostSight(Throwable failure) {
-        return copying && (failure instanceof HaltException halt ? halt.isBlind() : CallErrors.isOutage(failure));
+        return LoginWait.failureIn(failure instanceof HaltException stopped ? stopped.reasons() : failure)
+                        .isPresent()
+                || (copying && (failure instanceof HaltException halt ? halt.isBlind() : CallErrors.isOutage(failure)));
     }
 
     public @Nullable Stop requested() {
@@ -323,6 +350,7 @@ public final class RunControl {
         private long idle;
 
         private int unanswered;
+        private int loginPauses = logins.pauses();
         private boolean waitedForNews;
         private boolean stalled;
 
@@ -333,10 +361,18 @@ public final class RunControl {
         }
 
         boolean poll(Supplier<Look> look) {
-            Look found = attempt(look);
+
+            Look found = logins.repeat(() -> attempt(look), Look::missing);
+            if (loginPauses != logins.pauses()) {
+                loginPauses = logins.pauses();
+                lastPoll = time.nanos(); // a wait for a login is no stall
+            }
             if (found.missing().isEmpty()) {
                 return true;
             }
+            logins.givenUp().ifPresent(why -> {
+                throw HaltException.blind(what, List.of(why));
+            });
             note(found);
             boolean blind = copying && found.mark() instanceof Blind;
             Duration limit = stallTimeout.multipliedBy(blind ? BLIND_TIMEOUTS : 1);

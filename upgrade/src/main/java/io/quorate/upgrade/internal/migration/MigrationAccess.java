@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -75,7 +76,8 @@ public record MigrationAccess(
     static MigrationSigns unlessDenied(MigrationSigns found) {
         for (String gap : found.unseen()) {
             if (gap.contains(": " + Gap.Kind.DENIED + " (")) {
-                throw new RunStoppedException(Outcome.BLOCKED, List.of(gap + ".", RunStoppedException.GRANT));
+                throw new RunStoppedException(
+                        Outcome.BLOCKED, List.of(Reasons.concat(gap, "."), RunStoppedException.remedy(gap)));
             }
         }
         return found;

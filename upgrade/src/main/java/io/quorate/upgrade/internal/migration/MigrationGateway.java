@@ -195,4 +195,9 @@ final class MigrationGateway implements ClusterGateway {
     public List<String> metricsSubscriptions() {
         return brokers.metricsSubscriptions();
     }
+
+    @Override
+    public boolean refusesNewLogin(int brokerId) {
+        return brokers.refusesNewLogin(brokerId);
+    }
 }

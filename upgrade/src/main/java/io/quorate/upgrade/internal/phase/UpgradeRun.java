@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.phase;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
@@ -11,6 +12,7 @@ import io.quorate.upgrade.internal.roll.Verifier;
 import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.run.RunLogins;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.journal.JournalOwnershipException;
@@ -97,6 +99,7 @@ public final class UpgradeRun {
         Instant began = context.time().now();
         Outcome outcome;
         List<String> reasons = List.of();
+        new RunLogins(context).allowWaits();
         try (canary) {
             outcome = act();
         } catch (RunStoppedException halt) {
@@ -116,9 +119,14 @@ public final class UpgradeRun {
             reasons = List.of(
                     AdminErrors.reason(e),
                     AdminErrors.classify(e) == AdminErrors.Kind.DENIED
-                            ? RunStoppedException.GRANT
+                                    || LoginWait.failureIn(e).isPresent()
+                            ? RunStoppedException.remedy(AdminErrors.reason(e))
                             : "Repeat the call to continue.");
         }
+        if (outcome == Outcome.BLOCKED && context.signals().logins().givenUp().isPresent()) {
+            outcome = context.signals().withoutLogin();
+        }
+        context.signals().logins().end();
         reasons = new ArrayList<>(reasons);
         if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
             List<String> down = warnOfStoppedNodes();

@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
@@ -59,7 +60,8 @@ final class NodeLiveness {
                 .flatMap(step -> context
                         .gateway()
                         .loginFailure(step.nodeId(), SignsOfLife.PROBE)
-                        .map(error -> "broker " + step.nodeId() + " refuses the login of this client: " + error)
+                        .map(error -> Reasons.concat(
+                                "broker " + step.nodeId() + " refuses the login of this client: ", error))
                         .stream())
                 .toList();
     }

@@ -3,10 +3,12 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunLogins;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.lifecycle.FencedException;
@@ -83,6 +85,7 @@ final class NodeReadiness {
         Optional<ClusterState> poll(List<NodeStep> steps) {
             PollSettings polling = context.settings().polling();
             Duration timeout = context.settings().nodeTimeout();
+            int pauses = context.signals().logins().pauses();
             Poll poll;
             try {
                 poll = readWithLogins(steps, liveness);
@@ -93,6 +96,10 @@ final class NodeReadiness {
                     return Optional.empty();
                 }
                 throw denied;
+            }
+            if (pauses != context.signals().logins().pauses()) {
+                beginAgain(); // a wait for a login does not count against the nodes
+                isRefused = false;
             }
             requireLogins(steps, poll);
             poll = unlessStale(steps, poll);
@@ -162,7 +169,22 @@ final class NodeReadiness {
                 refused.restart();
             }
             isRefused = poll.access() == Access.REFUSED;
-            if (isRefused && !context.update().restores(roll) && refused.hasLasted(LOGIN_GRACE)) {
+            boolean isFinal = isRefused && !context.update().restores(roll) && refused.hasLasted(LOGIN_GRACE);
+            context.signals()
+                    .logins()
+                    .givenUp()
+                    .or(() -> LoginWait.failureIn(poll.missing())
+                            .filter(any -> isFinal && new RunLogins(context).isOwnFailure()))
+                    .ifPresent(why -> {
+                        throw new RunStoppedException(
+                                Outcome.BLOCKED,
+                                List.of(
+                                        why,
+                                        "Nothing was reverted. Check this client's credentials and the certificates of "
+                                                + Text.named("node", NodeSteps.ids(steps))
+                                                + ", then repeat the call."));
+                    });
+            if (isFinal) {
                 List<String> reasons = new ArrayList<>();
                 reasons.add("Clients cannot use " + Text.named("node", NodeSteps.ids(steps)) + " after the restart.");
                 poll.missing().forEach(what -> reasons.add(what + "."));

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.claim.HeldClaim;
+import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -183,8 +184,10 @@ final class NodeRestart {
         throw new RunStoppedException(
                 Outcome.BLOCKED,
                 List.of(
-                        "Node " + nodeId + " was started again unchanged, right after its stop, because "
-                                + lost.get().cause() + ".",
+                        Reasons.concat(
+                                "Node " + nodeId + " was started again unchanged, right after its stop, because ",
+                                lost.get().cause(),
+                                "."),
                         "Its release and settings are the same as before. "
                                 + lost.get().remedy()));
     }

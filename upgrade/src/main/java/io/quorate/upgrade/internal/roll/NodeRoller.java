@@ -11,6 +11,7 @@ import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunLogins;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.plan.GateVerdict;
@@ -88,7 +89,7 @@ public final class NodeRoller {
     /** Restarts every node of the roll, except those in {@code skipped} and those that the journal records as done. */
     public void run(Set<Integer> skipped) {
         try {
-            restartAll(skipped);
+            restartDespiteFailedLogins(skipped);
         } catch (RunStoppedException stopped) {
             if (stopped.outcome() != Outcome.BLOCKED || !NodeUpdate.isForward(roll)) {
                 throw stopped;
@@ -98,6 +99,21 @@ public final class NodeRoller {
                             roll,
                             stopped,
                             election.filter(PostStopCheck::hasFailedElection).isPresent());
+        }
+    }
+
+    /** A failed login has a stopped node started unchanged, and lets a claim expire. The roll then goes on as a repeated call would. */
+    private void restartDespiteFailedLogins(Set<Integer> skipped) {
+        for (int left = roll.steps().size() + 1; ; left--) {
+            try {
+                restartAll(skipped);
+                return;
+            } catch (RunStoppedException stopped) {
+                if (left == 0 || !new RunLogins(context).mayOutlast(stopped)) {
+                    throw stopped;
+                }
+                context.tracker().report(stopped.reasons().get(0) + " The run continues when it can log in.");
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -135,8 +136,9 @@ final class PostStopCheck {
             hasFailedElection = quorum.isPresent() && denied.isEmpty();
             if (denied.isPresent()) {
                 isFinal = true;
-                return Optional.of(
-                        new Loss("a read was denied: " + denied.get().describe(), RunStoppedException.GRANT));
+                return Optional.of(new Loss(
+                        Reasons.concat("a read was denied: ", denied.get().describe()),
+                        RunStoppedException.remedy(denied.get().cause())));
             }
             int needed = context.settings().polling().agreeing();
             polls++;

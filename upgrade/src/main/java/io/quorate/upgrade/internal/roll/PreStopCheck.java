@@ -88,7 +88,12 @@ final class PreStopCheck {
                 agreed = 0;
             }
             context.signals().safePoint(context.tracker());
+            int pauses = context.signals().logins().pauses();
             Poll poll = read(roll, done);
+            if (pauses != context.signals().logins().pauses()) {
+                waited.restart();
+                agreed = 0;
+            }
             Optional<Poll> other = last.filter(earlier -> !poll.agreesWith(earlier));
             isCalm &=
                     poll.isOpen() && other.isEmpty() && expectedEpoch.orElse(poll.quorumEpoch()) == poll.quorumEpoch();
@@ -254,8 +259,14 @@ final class PreStopCheck {
         }
     }
 
-    /** The last poll, right before the stop. */
+    /** The last poll, right before the stop. It is repeated if a wait for a login has outdated a part of it. */
     LastPoll check(Set<Integer> nodes) {
+        int pauses = context.signals().logins().pauses();
+        LastPoll last = checkOnce(nodes);
+        return pauses == context.signals().logins().pauses() ? last : check(nodes);
+    }
+
+    private LastPoll checkOnce(Set<Integer> nodes) {
         try {
             ClusterState state = minIsr.lowered(context.gateway().observe());
             List<GateReason> reasons = new ArrayList<>(reassignments(state));

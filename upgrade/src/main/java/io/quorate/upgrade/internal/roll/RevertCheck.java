@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunLogins;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.GateReason;
 import java.time.Duration;
@@ -28,6 +30,9 @@ final class RevertCheck {
     private boolean isRepair;
     private boolean isBlind;
 
+    /** The run's own login fails, and is not waited for any longer. That is no reason for a blind stop. */
+    private boolean lacksLogin;
+
     RevertCheck(RunContext context, Set<Integer> nodes) {
         this.context = context;
         this.nodes = nodes;
@@ -48,7 +53,8 @@ final class RevertCheck {
                         this::poll,
                         found -> found.isEmpty()
                                 || waited.hasLasted(context.settings().gateTimeout())
-                                || context.signals().isAborted())
+                                || context.signals().isAborted()
+                                || lacksLogin)
                 .last()
                 .map(why -> "Could not restore " + Text.named("node", nodes) + ", because a stop is not safe: " + why)
                 .or(() -> storage(isRepair || isBlind ? bypass : Basis.GATE));
@@ -75,9 +81,11 @@ final class RevertCheck {
         isRepair = last.isRepair();
         List<GateReason> reasons = last.verdict().reasons();
         wasRead |= reasons.stream().noneMatch(reason -> reason.kind() == GateReason.Kind.NOT_OBSERVED);
+        lacksLogin = reasons.stream().map(GateReason::saw).anyMatch(Reasons::isOfFailedLogin)
+                && new RunLogins(context).isOwnFailure();
         boolean isOverdue = waited.hasLasted(UNREADABLE)
                 || waited.hasLasted(context.settings().gateTimeout());
-        if (!wasRead && isOverdue && areUnreachable() && othersRun()) {
+        if (!wasRead && isOverdue && areUnreachable() && othersRun() && !lacksLogin) {
             isBlind = true;
             return Optional.empty();
         }

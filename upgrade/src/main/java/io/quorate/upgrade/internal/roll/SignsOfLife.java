@@ -49,7 +49,14 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> toStop) 
         context.settings().runner().all(probes);
 
         List<GateReason> reasons = new ArrayList<>();
-        brokers.forEach(node -> reasons.add(silent(node, "is listed as online, but does not respond to this client.")));
+        // Unlike the probes, this call waits out a failed login.
+        String login = brokers.stream()
+                .findFirst()
+                .flatMap(node -> context.gateway().loginFailure(node, PROBE))
+                .map(error -> " A login failed: " + error)
+                .orElse("");
+        brokers.forEach(
+                node -> reasons.add(silent(node, "is listed as online, but does not respond to this client." + login)));
         if (!voters.isEmpty()
                 && !context.plan().gate().check(state, toStop, voters).isSafe()) {
             voters.forEach(node ->

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.FailedLogins;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -39,7 +40,8 @@ record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
         Observed<Set<TopicPartition>> copies = gateway.futureReplicas(broker);
         List<GateReason> reasons = new ArrayList<>();
         copies.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.DENIED) // a restart must not need another ACL
+                .filter(gap -> gap.kind() != Gap.Kind.DENIED
+                        || FailedLogins.caused(gap)) // a restart must not need another ACL
                 .forEach(gap -> reasons.add(GateReason.notObserved(gap)));
         copies.orElse(Set.of()).stream()
                 .filter(atRisk::contains)

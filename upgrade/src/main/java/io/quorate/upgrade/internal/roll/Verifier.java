@@ -84,7 +84,7 @@ public final class Verifier {
             canary.prepare();
             isCanaryReady = true;
         }
-        return canary.check();
+        return context.signals().logins().repeat(canary::check, problems -> problems);
     }
 
     /** Returns whether there is a canary topic. {@link #afterWave} reports its failures. */

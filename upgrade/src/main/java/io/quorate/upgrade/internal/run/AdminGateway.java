@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.Quorate;
 import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
+import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -16,6 +17,7 @@ import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.BrokerSettings;
 import io.quorate.internal.IgnoredDefaults;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminClients;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.OffsetQuery;
@@ -49,6 +51,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -65,6 +68,7 @@ public final class AdminGateway implements ClusterGateway {
     private final AdminCalls calls;
     private final BrokerLifecycle lifecycle;
     private final Set<Integer> controllers = new HashSet<>();
+    private final Map<Integer, Endpoint> lastSeen = new ConcurrentHashMap<>();
     private final Quorate quorate;
 
     private final Era era;
@@ -102,12 +106,16 @@ public final class AdminGateway implements ClusterGateway {
         if (era != Era.KRAFT) {
             sections.removeAll(Set.of(Section.QUORUM, Section.FEATURES));
         }
-        return observer()
+        ClusterState state = observer()
                 .sections(sections)
                 .withoutVisibilityCheck()
                 .assumeAllTopicsVisible()
                 .build()
                 .observe();
+        state.brokers().orElse(List.of()).stream()
+                .filter(Broker::isOnline)
+                .forEach(broker -> lastSeen.put(broker.nodeId(), broker.endpoint()));
+        return state;
     }
 
     @Override
@@ -273,10 +281,15 @@ public final class AdminGateway implements ClusterGateway {
     }
 
     @Override
+    public boolean refusesNewLogin(int brokerId) {
+        return AdminClients.refusesNewLogin(
+                calls.admin(), brokerId, Optional.ofNullable(lastSeen.get(brokerId)), calls.callTimeout());
+    }
+
+    @Override
     public Optional<String> denial(int brokerId, Duration limit) {
         return probe(calls.within(limit), brokerId)
-                .filter(error ->
-                        !AdminErrors.isFailedLogin(error) && AdminErrors.classify(error) == AdminErrors.Kind.DENIED)
+                .filter(AdminErrors::isMissingAcl)
                 .map(AdminErrors::reason);
     }
 

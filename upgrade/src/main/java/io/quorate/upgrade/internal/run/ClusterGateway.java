@@ -100,6 +100,11 @@ public interface ClusterGateway {
     /** The error, if the TLS handshake or the SASL authentication with this broker fails. */
     Optional<String> loginFailure(int brokerId, Duration limit);
 
+    /** Whether a new client fails to log in at this broker; false if that is unknown. */
+    default boolean refusesNewLogin(int brokerId) {
+        return false;
+    }
+
     /** The error, if this broker's authorizer does not let the run describe its configs. */
     Optional<String> denial(int brokerId, Duration limit);
 

@@ -128,12 +128,12 @@ public final class KafkaCanary implements Canary {
             operation = "READ";
             return read(written);
         } catch (KafkaException e) {
-            return List.of(Reasons.causedBy(
+            return List.of(Reasons.from(
                     "The canary topic " + topic + " could not be written and read: " + AdminErrors.reason(e)
-                            + (AdminErrors.classify(e) == AdminErrors.Kind.DENIED
+                            + (AdminErrors.isMissingAcl(e)
                                     ? " Missing ACL: " + operation + " on topic " + topic + "."
                                     : ""),
-                    e));
+                    AdminErrors.reason(e)));
         }
     }
 

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.cluster.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -23,16 +24,17 @@ public record ListenerCertificate(String authority, Instant expires, boolean nam
 
     static Optional<ListenerCertificate> read(Endpoint endpoint) {
         Recorder recorder = new Recorder();
-        try {
+        try (Socket connection = recorder.connection) {
+            connection.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), TIMEOUT_MS);
             SSLContext tls = SSLContext.getInstance("TLS");
             tls.init(null, new TrustManager[] {recorder}, null);
-            try (SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket()) {
+            try (SSLSocket socket = (SSLSocket)
+                    tls.getSocketFactory().createSocket(connection, endpoint.host(), endpoint.port(), true)) {
                 // The JDK checks the name after the trust manager has accepted the chain.
                 SSLParameters parameters = socket.getSSLParameters();
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");
                 socket.setSSLParameters(parameters);
                 socket.setSoTimeout(TIMEOUT_MS);
-                socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), TIMEOUT_MS);
                 socket.startHandshake();
             }
             return recorder.result(true);
@@ -44,6 +46,7 @@ public record ListenerCertificate(String authority, Instant expires, boolean nam
     }
 
     private static final class Recorder implements X509TrustManager {
+        private final Socket connection = new Socket();
         private Optional<X509Certificate> shown = Optional.empty();
 
         Optional<ListenerCertificate> result(boolean namesHost) {
@@ -54,8 +57,14 @@ public record ListenerCertificate(String authority, Instant expires, boolean nam
         }
 
         @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType) {
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             shown = Optional.of(chain[0]);
+            try {
+                // With mutual TLS, the node would log the rest of the handshake as a failed authentication.
+                connection.close();
+            } catch (IOException e) {
+                throw new CertificateException(e);
+            }
         }
 
         @Override

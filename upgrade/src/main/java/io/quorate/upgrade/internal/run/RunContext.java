@@ -112,7 +112,7 @@ public record RunContext(
         signals.safePoint(tracker);
         List<String> missing;
         try {
-            missing = check.get();
+            missing = outlastingFailedLogin(check);
         } catch (ClusterObservationException e) {
             RunStoppedException.ifDenied(List.of(e.gap()));
             missing = List.of(e.gap().describe());
@@ -121,5 +121,18 @@ public record RunContext(
             tracker.control(RunControl.AT_GATE, what + ": " + missing.get(0));
         }
         return missing;
+    }
+
+    /** A migration also polls with other clients than the gateway's. Their first login at the controllers is not waited for. */
+    private List<String> outlastingFailedLogin(Supplier<List<String>> check) {
+        try {
+            return check.get();
+        } catch (RunStoppedException e) {
+            RunLogins logins = new RunLogins(this);
+            if (!logins.mayOutlast(e) || !logins.isRefusedElsewhere()) {
+                throw e;
+            }
+            return signals.logins().repeat(check, missing -> missing);
+        }
     }
 }

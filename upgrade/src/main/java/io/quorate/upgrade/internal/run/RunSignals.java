@@ -2,16 +2,21 @@
 package io.quorate.upgrade.internal.run;
 
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /** Requests to pause, abort, detach or approve a run. Any thread may make them; the run acts on them at its safe points. */
 public final class RunSignals {
+    final AtomicBoolean hasLoggedIn = new AtomicBoolean();
+    private final LoginWait logins;
     private final Time time;
     private final Duration poll;
     private volatile boolean paused;
@@ -22,11 +27,16 @@ public final class RunSignals {
 
     public RunSignals(Time time, Duration poll) {
         this.time = time;
+        this.logins = new LoginWait(time);
         this.poll = poll;
     }
 
     Time time() {
         return time;
+    }
+
+    public LoginWait logins() {
+        return logins;
     }
 
     public void pause() {
@@ -39,10 +49,14 @@ public final class RunSignals {
 
     public void abort() {
         aborted = true;
+        if (!deferred) {
+            logins.end();
+        }
     }
 
     public void detach() {
         detached = true;
+        logins.end();
     }
 
     public void approve() {
@@ -51,6 +65,11 @@ public final class RunSignals {
 
     public boolean isAborted() {
         return aborted;
+    }
+
+    /** How a run ends whose wait for a login was in vain, or was cut short. */
+    public Outcome withoutLogin() {
+        return detached ? Outcome.DETACHED : aborted && !deferred ? Outcome.ABORTED : Outcome.BLOCKED;
     }
 
     public boolean isPaused() {
@@ -81,6 +100,9 @@ public final class RunSignals {
         if (aborted) {
             throw new RunStoppedException(Outcome.ABORTED, "The run was aborted. No node is down because of it.");
         }
+        logins.givenUp().ifPresent(why -> {
+            throw new RunStoppedException(Outcome.BLOCKED, List.of(why, RunStoppedException.remedy(why)));
+        });
     }
 
     /** Waits for the approval; every node is up here. */

@@ -10,7 +10,6 @@ import java.util.Optional;
 
 /** Ends a run where it stands: everything that was done is in the journal, and nothing more is done. */
 public final class RunStoppedException extends RuntimeException {
-    public static final String GRANT = "Fix the principal's ACLs or credentials, then repeat the call to continue.";
 
     private static final long serialVersionUID = 1L;
 
@@ -20,7 +19,8 @@ public final class RunStoppedException extends RuntimeException {
     private final ArrayList<String> reasons;
 
     public RunStoppedException(Outcome outcome, List<String> reasons) {
-        super(outcome + ": " + String.join(" ", reasons));
+        super(Reasons.from(
+                outcome + ": " + String.join(" ", reasons), reasons.stream().limit(1)));
         this.outcome = outcome;
         this.reasons = new ArrayList<>(reasons);
     }
@@ -37,16 +37,27 @@ public final class RunStoppedException extends RuntimeException {
         return List.copyOf(reasons);
     }
 
-    /** Ends the run if a gap is an authorization error, because waiting does not help. Never call it between a stop and a start. */
+    /** Ends the run if a gap is a missing ACL, or a failed login that was not waited out. Never call it between a stop and a start. */
     public static void ifDenied(List<Gap> gaps) {
         Optional<Gap> denied = denial(gaps);
         if (denied.isPresent()) {
             throw new RunStoppedException(
-                    Outcome.BLOCKED, List.of(Reasons.concat(denied.get().describe(), "."), GRANT));
+                    Outcome.BLOCKED,
+                    List.of(
+                            Reasons.concat(denied.get().describe(), "."),
+                            remedy(denied.get().cause())));
         }
     }
 
     public static Optional<Gap> denial(List<Gap> gaps) {
         return gaps.stream().filter(gap -> gap.kind() == Gap.Kind.DENIED).findFirst();
+    }
+
+    /** What to do about the reason of a denial. */
+    public static String remedy(String reason) {
+        return (Reasons.isOfFailedLogin(reason)
+                        ? "This client's login failed. Check its credentials and its identity provider"
+                        : "Fix the principal's ACLs or credentials")
+                + ", then repeat the call to continue.";
     }
 }

@@ -61,6 +61,11 @@ public final class SettingTable {
         return definition(of, key, line).flatMap(definition -> definition.unmetBy(value));
     }
 
+    /** Tells whether any release has a setting. */
+    public boolean has(Of of, String key) {
+        return definitions.containsKey(new Setting(of, key));
+    }
+
     /** Tells whether an earlier release had a setting and this one does not. */
     public boolean isRemoved(Of of, String key, ReleaseLine line) {
         return definition(of, key, line).filter(Definition::removed).isPresent();

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.execute;
+
+import io.quorate.internal.admin.LoginWait;
+import io.quorate.reassignment.throttle.ConfigChange;
+import io.quorate.reassignment.throttle.ThrottleGateway;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Waits out a failed login. */
+record WaitingThrottles(ThrottleGateway gateway, LoginWait logins) implements ThrottleGateway {
+    @Override
+    public Reading read(Collection<ConfigResource> resources) {
+        return logins.repeat(() -> gateway.read(resources), Reading::failed);
+    }
+
+    @Override
+    public Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes) {
+        return logins.repeat(() -> gateway.alter(changes), failed -> failed);
+    }
+
+    @Override
+    public ThrottleGateway reportingTo(Consumer<String> warnings) {
+        return new WaitingThrottles(gateway.reportingTo(warnings), logins);
+    }
+}
