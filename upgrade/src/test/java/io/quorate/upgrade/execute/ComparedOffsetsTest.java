@@ -10,9 +10,12 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.PartitionLag;
+import io.quorate.internal.ClientFeature;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,14 +82,46 @@ class ComparedOffsetsTest {
                 .isEqualTo(Outcome.FINISHED);
     }
 
+    @Test
+    void aClientThatCannotListNewerGroupsGetsOneNoteAndNoWarning() {
+        simulation.cluster().groups =
+                Observed.of(Map.of(), List.of(ClientFeature.GROUPS_OF_EVERY_TYPE.gap("newer groups")));
+        List<String> events = new ArrayList<>();
+
+        UpgradeResult result = simulation
+                .coordinator()
+                .listener(event -> events.add(event.describe()))
+                .build()
+                .start(plan)
+                .await(Duration.ofMinutes(1));
+
+        assertThat(result.outcome()).isEqualTo(Outcome.ROLLED);
+        assertThat(result.warnings()).isEmpty();
+        assertThat(events)
+                .filteredOn(text -> text.contains("not compared for newer groups"))
+                .hasSize(1);
+    }
+
+    @Test
+    void doesNotCompareTheStartOffsetsOfAShareGroup() {
+        commit(GroupType.SHARE, 100);
+        simulation.lifecycle().misfortune = node -> commit(GroupType.SHARE, 3);
+
+        assertThat(warningsOfARoll()).isEmpty();
+    }
+
     private void commit(long offset) {
+        commit(GroupType.CLASSIC, offset);
+    }
+
+    private void commit(GroupType type, long offset) {
         GroupPartition partition = new GroupPartition(
                 Optional.of(new CommittedOffset(offset, Optional.empty(), "")), new PartitionLag.Lag(0));
         simulation.cluster().groups = Observed.present(Map.of(
                 "pay-1",
                 new ConsumerGroup(
                         "pay-1",
-                        GroupType.CLASSIC,
+                        type,
                         GroupPhase.EMPTY,
                         OptionalInt.empty(),
                         Observed.present(Map.of(new TopicPartition("t0", 0), partition)))));

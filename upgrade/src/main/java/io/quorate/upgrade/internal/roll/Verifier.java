@@ -46,6 +46,7 @@ public final class Verifier {
     /** Committed offsets as they were last seen; they only grow. */
     private final Map<String, Long> offsets = new TreeMap<>();
 
+    private final Set<String> noted = new HashSet<>();
     private Map<String, String> baseline = Map.of();
 
     private boolean isCanaryReady;
@@ -152,6 +153,10 @@ public final class Verifier {
         List<Gap> gaps = new ArrayList<>(groups.gaps());
         Map<String, Long> found = new TreeMap<>();
         for (ConsumerGroup group : groups.orElse(Map.of()).values()) {
+            // A share group has no commits: the brokers maintain its start offsets. Older clients lack the constant.
+            if (group.type().name().equals("SHARE")) {
+                continue;
+            }
             gaps.addAll(group.partitions().gaps());
             for (Map.Entry<TopicPartition, GroupPartition> entry :
                     group.partitions().orElse(Map.of()).entrySet()) {
@@ -161,11 +166,16 @@ public final class Verifier {
                                 found.put(OFFSET + entry.getKey() + " of group " + group.groupId(), commit.offset()));
             }
         }
+        gaps.stream()
+                .filter(Gap::needsNewerClient)
+                .map(Gap::describe)
+                .filter(noted::add)
+                .forEach(gap -> context.tracker().note("Committed offsets are not compared for " + gap));
         // A group that was deleted since it was listed is no gap that matters.
         return new Committed(
                 found,
                 gaps.stream()
-                        .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                        .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !gap.needsNewerClient())
                         .map(Gap::describe)
                         .distinct()
                         .toList());

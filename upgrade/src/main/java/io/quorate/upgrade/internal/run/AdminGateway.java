@@ -427,6 +427,7 @@ public final class AdminGateway implements ClusterGateway {
     @Override
     public Observed<Map<String, ConsumerGroup>> groups() {
         return ConsumerGroups.builder(calls.admin())
+                .everyType()
                 .callTimeout(calls.callTimeout())
                 .build()
                 .observe();
