@@ -258,7 +258,9 @@ final class ReassignmentRun {
         RunHistory.amend(
                 context.journal(), table, table.adopted().stream().mapToInt(step -> table.find(step.partition())));
         ReassignmentRequests.journal(context.journal(), JournalRecord.Intent.Action.REASSIGN, table.adopted());
-        context.reporter().tell(new ReassignmentEvent.Started(table.size(), resumed));
+        int moves =
+                table.size() > 0 ? table.size() : context.plan().logDirMoves().size();
+        context.reporter().tell(new ReassignmentEvent.Started(moves, resumed));
         context.reporter().holding(takeover.facts());
         context.reporter()
                 .holding(takeover.pending().stream()

@@ -17,7 +17,7 @@ public sealed interface ReassignmentEvent {
     /**
      * The run started or was resumed.
      *
-     * @param moves how many moves the plan has
+     * @param moves how many moves the plan has between brokers, or else between log dirs
      * @param resumed {@code true} if the run was found in the journal, which records progress for crash recovery
      */
     record Started(int moves, boolean resumed) implements ReassignmentEvent {

@@ -141,6 +141,7 @@ class LogDirProgressTest {
     void aRunThatIsContinuedCountsWhatWasCopiedBefore() {
         afterTenMinutes = rig::detach;
         assertThat(run(DataRate.ofBytesPerSecond(2_500_000)).describe()).contains("1 of 2 log dir moves");
+        assertThat(rig.events).contains(new ReassignmentEvent.Started(2, false));
         long inFlight = cluster.logDirs.futures.values().iterator().next();
         afterTenMinutes = () -> {};
         rig.events.clear();
