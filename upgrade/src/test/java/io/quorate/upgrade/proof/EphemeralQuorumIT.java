@@ -104,7 +104,7 @@ class EphemeralQuorumIT {
             assertThatCode(() -> Recovery.of(cluster).await(LIMIT))
                     .as(() -> VOTERS.stream()
                             .map(node ->
-                                    ServerLog.lastError(new TestClusterLifecycle(cluster), node, Pattern.compile(".")))
+                                    ServerLog.lastError(new TestClusterLifecycle(cluster), node, Pattern.compile("^")))
                             .toList()
                             .toString())
                     .doesNotThrowAnyException();
