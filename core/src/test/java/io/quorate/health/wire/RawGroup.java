@@ -137,6 +137,15 @@ record RawGroup(
             if (commit > end) {
                 return Optional.of(new PartitionLag.BeyondLogEnd(commit - end));
             }
+            Long waiting = counted.get(partition);
+            if (commit < start && waiting != null) {
+                // Of a share group's expired records, only those are lost that it has not acknowledged.
+                long inLog = Math.max(0, readable - start);
+                return Optional.of(
+                        waiting <= inLog
+                                ? new PartitionLag.Lag(waiting)
+                                : new PartitionLag.BelowLogStart(Math.min(start - commit, waiting - inLog), inLog));
+            }
             return Optional.of(
                     commit < start
                             ? new PartitionLag.BelowLogStart(start - commit, readable - start)
