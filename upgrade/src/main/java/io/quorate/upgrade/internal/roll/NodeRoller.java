@@ -112,7 +112,7 @@ public final class NodeRoller {
                 if (left == 0 || !new RunLogins(context).mayOutlast(stopped)) {
                     throw stopped;
                 }
-                context.tracker().report(stopped.reasons().get(0) + " The run continues when it can log in.");
+                context.tracker().report("A failed login interrupted the roll. The run continues when it can log in.");
             }
         }
     }
