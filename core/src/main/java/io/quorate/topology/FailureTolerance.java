@@ -236,9 +236,6 @@ public final class FailureTolerance {
                             + quorum(degraded)));
         });
         unknownRacks(Losses.racks(1)).ifPresent(found -> text.append("\nNote that " + found.reason() + ".\n"));
-        if (topology.isRead && topology.racks().size() > 1) {
-            text.append("\nThe rows for racks assume evenly spread replicas, which quorate.health() checks.\n");
-        }
         return text + condition().map(words -> "\n" + words + "\n").orElse("");
     }
 
