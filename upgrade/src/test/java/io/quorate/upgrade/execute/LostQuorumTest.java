@@ -132,6 +132,24 @@ class LostQuorumTest {
         scene.assertRestored();
     }
 
+    /** The start of a crashed pod deletes its {@code emptyDir}. */
+    @Test
+    void withoutAQuorumACrashedControllerThatWouldReturnEmptyIsNotStarted() {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        scene.simulation.lifecycle().ephemeral.add("/tmp");
+        scene.simulation.lifecycle().misfortune = node -> scene.outage = node == 1 ? "no quorum" : "";
+        UpgradePlan plan = scene.simulation.restart(KEYSTORE, "same-authority");
+        assertThat(scene.run(coordinator -> coordinator.start(plan)).describe()).contains("without a quorum");
+        scene.cluster.node(2).running = false;
+
+        assertThat(scene.run(coordinator -> coordinator.rollBack(plan)).outcome())
+                .isEqualTo(Outcome.BLOCKED);
+        assertThat(scene.cluster.node(2).running).isFalse();
+        assertThat(scene.run(coordinator -> coordinator.rollBack(plan)).outcome())
+                .isEqualTo(Outcome.BLOCKED);
+        assertThat(scene.cluster.node(2).running).isFalse();
+    }
+
     @Test
     void aNameThatNoNodeChecksIsNoFault() {
         Scene scene = new Scene(NodeRole.CONTROLLER, 3);

@@ -78,6 +78,21 @@ class TakeoverTest {
     }
 
     @Test
+    void controllersThatWouldReturnEmptyAreNotRestartedTogether() {
+        log(FAILURE);
+        operator.run(Mode.ROLL, Outcome.BLOCKED);
+        SimulatedMigration.CONTROLLERS.forEach(
+                node -> cluster.node(node).files.put("metadata.log.dir", "/scratch/log"));
+        operator.migration.simulation.lifecycle().ephemeral.add("/scratch");
+
+        assertThat(operator.run(Mode.ROLL, Outcome.BLOCKED).describe()).contains("not persistent", "Call rollBack");
+        assertThat(operator.stops()).isEmpty();
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @Test
     void controllersThatWereRepairedOtherwiseKeepRunning() {
         log(FAILURE);
         operator.run(Mode.ROLL, Outcome.BLOCKED);
