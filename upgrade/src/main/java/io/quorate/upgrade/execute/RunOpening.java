@@ -430,8 +430,10 @@ final class RunOpening {
                     case ROLL ->
                         journal.outcome().equals(Optional.of(Outcome.ROLLED))
                                 ? "Call finalizeUpgrade (finalizeMigration for a migration) or rollBack"
-                                : "Call start with a corrected plan (or the same one, if its settings are not the cause),"
-                                        + " call rollBack(plan)";
+                                : "Call start with a corrected plan (or the same one, if its settings are not the cause)"
+                                        + (PlanKeys.isPlainRestart(journal.begun(PlanKeys.PLAN))
+                                                ? ""
+                                                : ", call rollBack(plan)");
                     case FINALIZE -> "Repeat its finalization";
                     case ROLL_BACK -> "Repeat its rollback";
                 };

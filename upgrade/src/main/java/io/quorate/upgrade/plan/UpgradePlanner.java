@@ -191,7 +191,10 @@ public final class UpgradePlanner {
         return ConfigChange.of(set, change.unset());
     }
 
-    private static PointOfNoReturn pointOfNoReturn(List<Roll> rolls, List<FinalizationStep> finalization) {
+    private PointOfNoReturn pointOfNoReturn(List<Roll> rolls, List<FinalizationStep> finalization) {
+        if (request.target().isEmpty() && !request.changesSettings()) {
+            return new PointOfNoReturn(PointOfNoReturn.Where.NOWHERE, "none; this plan only restarts nodes.");
+        }
         if (rolls.stream().anyMatch(roll -> roll.purpose() == Purpose.PROTOCOL)) {
             return new PointOfNoReturn(
                     PointOfNoReturn.Where.PROTOCOL_ROLL,

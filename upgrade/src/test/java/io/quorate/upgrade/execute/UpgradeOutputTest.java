@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The texts that an operator reads. */
 class UpgradeOutputTest {
@@ -55,6 +56,29 @@ class UpgradeOutputTest {
     @Test
     void restartWithASettingThatKeepsTheNodeFromRejoining() {
         assertRun("restart-node-does-not-rejoin", simulation.start(simulation.restart(KEY, "wrong-listener")), "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SimulatedLifecycle.FATAL, SimulatedLifecycle.UNREACHABLE})
+    void aRestartWithoutAChangeOffersNoRollback(String edit) {
+        UpgradePlan plan = UpgradePlanner.targeting(
+                        Simulation.careless(UpgradeRequest.restart()).build())
+                .plan(simulation.survey());
+        simulation.cluster().node(1).files.put(KEY, edit);
+
+        assertThat(plan.describe()).doesNotContain("can be rolled back");
+        String result = simulation.start(plan).describe();
+        assertThat(result).contains("BLOCKED", "repeat the call").doesNotContain("rollBack");
+        assertThat(simulation.coordinator().build().status().orElseThrow().describe())
+                .contains("Next: Call start")
+                .doesNotContain("rollBack");
+        assertThat(refusal(() -> simulation.rollBack(plan))).contains("nothing to roll back");
+
+        simulation.cluster().node(1).files.remove(KEY);
+        if (result.contains("restart it yourself")) {
+            simulation.cluster().node(1).start(simulation.cluster().nanos());
+        }
+        simulation.start(plan).requireSuccess();
     }
 
     @Test

@@ -179,7 +179,7 @@ class DualWriteRollbackIT {
 
         UpgradeResult back = migration.rollBack(plan).await(LIMIT);
 
-        assertThat(back.describe()).contains("ROLLED_BACK", "keeps these values: set log.retention.hours=720");
+        assertThat(back.describe()).contains("ROLLED_BACK", "but with these changes: set log.retention.hours=720");
         for (String id : List.of("1", "2")) {
             ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, id);
             assertThat(admin.describeConfigs(List.of(broker)).all().get().values())

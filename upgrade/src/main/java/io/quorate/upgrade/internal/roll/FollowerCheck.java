@@ -356,9 +356,9 @@ final class FollowerCheck {
                     LostFollowers.REPAIR_DISCARDS
                             + " To keep them in a repair by hand, change min.insync.replicas of their topics, and change it back, before the broker stops.");
             reasons.add("No further nodes were restarted. "
-                    + ephemeral.orElse("Fix the cause and repeat the call, or call rollBack(plan)."
+                    + ephemeral.orElse("Fix the cause and " + context.nextCalls()
                             + (isItsFault
-                                    ? " If its followers have not returned by then, either call restarts this broker first."
+                                    ? " If its followers have not returned by then, the next call restarts this broker first."
                                     : "")));
         }
         return (reverts ? FailedRestart.REVERT : FailedRestart.CHECK_AGAIN)

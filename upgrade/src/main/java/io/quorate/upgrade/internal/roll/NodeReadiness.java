@@ -6,6 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunLogins;
@@ -336,7 +337,11 @@ final class NodeReadiness {
         if (poll.state().isPresent() && !isBlind) {
             context.update().isrRemedy().ifPresent(reasons::add);
         }
-        reasons.add("No further nodes were restarted. Fix the cause and repeat the call, or call rollBack(plan).");
+        if (!isBlind && NodeUpdate.isForward(roll) && !context.update().restores(roll)) {
+            reasons.add("A repeated call only waits for a running node. If you correct its files, restart it yourself,"
+                    + " when RestartSafety allows that.");
+        }
+        reasons.add("No further nodes were restarted. Fix the cause and " + context.nextCalls());
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 

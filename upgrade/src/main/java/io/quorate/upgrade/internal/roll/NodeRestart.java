@@ -244,7 +244,7 @@ final class NodeRestart {
                         reasons);
             }
         }
-        reasons.add("Fix the cause and repeat the call, or call rollBack(plan).");
+        reasons.add("Fix the cause and " + context.nextCalls());
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 }

@@ -46,8 +46,10 @@ record NodeRevert(RunContext context, Set<String> outOfSyncBefore) {
             reasons.addAll(stopped.reasons());
             return new RunStoppedException(stopped.outcome(), reasons);
         }
-        boolean canRollBack = handled.stream()
-                .allMatch(node -> context.update().revertObstacle(context, node).isEmpty());
+        boolean canRollBack = !context.isPlainRestart()
+                && handled.stream()
+                        .allMatch(node ->
+                                context.update().revertObstacle(context, node).isEmpty());
         String others = handled.containsAll(context.journal().touched())
                 ? "This run restarted no other node. "
                 : "No further nodes were restarted; those that this run restarted earlier keep the change. ";

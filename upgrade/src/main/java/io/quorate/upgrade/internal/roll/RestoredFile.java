@@ -45,7 +45,7 @@ public record RestoredFile(RunContext context, int node) {
                 context.tracker().report(restored + ", so any later edits of it are lost");
             } else {
                 context.tracker()
-                        .warn(restored + ", but keeps these values: " + change.describe()
+                        .warn(restored + ", but with these changes: " + change.describe()
                                 + ". Any other later edits are lost.");
             }
         }

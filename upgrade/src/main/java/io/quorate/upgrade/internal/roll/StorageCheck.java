@@ -62,7 +62,7 @@ public record StorageCheck(RunContext context, int node) {
         } else if (storage == null) {
             return Optional.of(
                     "Node " + node + " was not stopped, because the lifecycle could not read whether its storage is"
-                            + " persistent. Fix that, or repair the node by hand. Then repeat the call, or call rollBack(plan).");
+                            + " persistent. Fix that, or repair the node by hand. Then " + context.nextCalls());
         } else if (basis == Basis.GATE) {
             return onlyCopy(storage, basis);
         }
@@ -81,10 +81,10 @@ public record StorageCheck(RunContext context, int node) {
                                 : ", and may have the only complete copy of some records.")
                         + " Check the network first. If its settings are wrong, save a copy of that data, correct the files in"
                         + " place, and restart only the Kafka process, with the same data"
-                        + " (docs/upgrades/recovery.md#a-node-without-persistent-storage). Then repeat the call, or call rollBack(plan)."
+                        + " (docs/upgrades/recovery.md#a-node-without-persistent-storage). Then " + context.nextCalls()
                         + (lacksQuorum
                                 ? ""
-                                : " With override(PreflightCheck.DATA_LOSS, reason) in the plan, either call stops it and loses those records."));
+                                : " With override(PreflightCheck.DATA_LOSS, reason) in the plan, the next call stops it and loses those records."));
     }
 
     private boolean isReadable() {

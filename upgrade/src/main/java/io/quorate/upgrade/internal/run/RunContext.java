@@ -7,6 +7,7 @@ import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.time.Time;
+import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
@@ -40,6 +41,16 @@ public record RunContext(
 
     public Time time() {
         return signals.time();
+    }
+
+    /** Whether the run changes neither a release nor a setting, so that {@code rollBack} would be refused. */
+    public boolean isPlainRestart() {
+        return PlanKeys.isPlainRestart(journal.begun(PlanKeys.PLAN));
+    }
+
+    /** The end of a remedy: the calls that lead on from a blocked run. */
+    public String nextCalls() {
+        return isPlainRestart() ? "repeat the call." : "repeat the call, or call rollBack(plan).";
     }
 
     /** The nodes that this run has begun to restart and that are down now. */

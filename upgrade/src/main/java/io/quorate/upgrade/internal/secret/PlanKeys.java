@@ -57,6 +57,14 @@ public final class PlanKeys {
                 + parts.group(4).replaceFirst("^ only", ", only");
     }
 
+    /** Whether the plan changes neither a release nor a setting, and so has no rollback. */
+    public static boolean isPlainRestart(String key) {
+        Matcher parts = GOAL.matcher(key);
+        return parts.matches()
+                && parts.group(3).equals("restart")
+                && settings(key).isEmpty();
+    }
+
     private static String change(String key) {
         Matcher parts = KEY.matcher(key);
         return parts.matches() ? parts.group(2) : "";
