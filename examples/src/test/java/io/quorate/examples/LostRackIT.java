@@ -94,6 +94,12 @@ class LostRackIT {
             assertThatThrownBy(() -> startApplication(cluster, Map.of()))
                     .hasStackTraceContaining("QUORATE_STARTUP_ONDRIFT=warn");
             assertThatThrownBy(() -> check(quorate).requireSuccess()).hasMessageContaining("failingOn");
+            OnCallGuide.startDespiteMinIsr(quorate, POLICIES);
+            TopicPolicies missing = TopicPolicies.builder()
+                    .topic(TopicPolicy.named("absent").build())
+                    .build();
+            assertThatThrownBy(() -> OnCallGuide.startDespiteMinIsr(quorate, missing))
+                    .hasMessageContaining("does not exist");
             startApplication(cluster, SWITCH);
 
             OnCallGuide.emptyTheRack(quorate);

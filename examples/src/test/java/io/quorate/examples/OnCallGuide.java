@@ -17,8 +17,10 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.records.RecordQuery;
+import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
+import io.quorate.topic.TopicPolicies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -67,6 +69,13 @@ final class OnCallGuide {
                 .build());
         System.out.println(plan.describe());
         moves.start(plan).await(Duration.ofDays(3)).requireSuccess();
+    }
+
+    static void startDespiteMinIsr(Quorate quorate, TopicPolicies policies) {
+        var check = quorate.topics().ensure(policies, Mode.VALIDATE, Duration.ofSeconds(30));
+        check.failingOn(drift ->
+                        check.violations().contains(drift) && !drift.describe().contains("min.insync.replicas"))
+                .requireSuccess();
     }
 
     static void emptyTheRack(Quorate quorate) {

@@ -104,7 +104,7 @@ class ReadmeTest {
                         .matcher(Files.readString(Path.of("../docs/on-call.md")))
                         .results()
                         .map(block -> "{" + block.group(1).replaceAll("\\s", "") + "}"))
-                .hasSize(13)
+                .hasSize(14)
                 .allMatch(source.replaceAll("\\s|target/", "")::contains);
     }
 
