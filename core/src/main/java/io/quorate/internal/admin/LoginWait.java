@@ -70,20 +70,27 @@ public final class LoginWait {
 
     /** Repeats a call while it throws a failed login, or {@code part} of its result has one. Passes on the last result or error. */
     public <T> T repeat(Supplier<T> call, Function<T, ?> part) {
-        for (int attempt = 0; ; attempt++) {
-            // The condition may make a login of its own, which must not be newer than the failure that it lets through.
-            boolean isLast = attempt > 0 && !mayWait.getAsBoolean();
-            T result;
-            try {
-                result = call.get();
-            } catch (RuntimeException e) {
-                if (isLast || !pauseAfter(e, attempt)) {
-                    throw e;
+        int attempt = 0;
+        try {
+            for (; ; attempt++) {
+                // The condition may make its own login, which must not be newer than the failure that it lets through.
+                boolean isLast = attempt > 0 && !mayWait.getAsBoolean();
+                T result;
+                try {
+                    result = call.get();
+                } catch (RuntimeException e) {
+                    if (isLast || !pauseAfter(e, attempt)) {
+                        throw e;
+                    }
+                    continue;
                 }
-                continue;
+                if (isLast || !pauseAfter(part.apply(result), attempt)) {
+                    return result;
+                }
             }
-            if (isLast || !pauseAfter(part.apply(result), attempt)) {
-                return result;
+        } finally {
+            if (attempt > 0) {
+                listener.accept("");
             }
         }
     }
@@ -98,12 +105,12 @@ public final class LoginWait {
         if (attempt < PAUSE_SECONDS.size() && !ended) {
             pauses.incrementAndGet();
             waiting = true;
-            listener.accept("the login failed, and is repeated for up to 5 min: " + reason);
+            listener.accept("the login failed, and is repeated for up to 5 min (attempt " + (attempt + 1) + " of "
+                    + (PAUSE_SECONDS.size() + 1) + "): " + reason);
             Poller.every(Duration.ofSeconds(1), time)
                     .timeout(Duration.ofSeconds(PAUSE_SECONDS.get(attempt)))
                     .until("a login", () -> ended, is -> is);
             waiting = false;
-            listener.accept("");
             return true;
         }
         givenUp = Optional.of(

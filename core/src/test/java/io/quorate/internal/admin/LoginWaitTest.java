@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.time.ManualTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.junit.jupiter.api.Test;
+
+class LoginWaitTest {
+    @Test
+    void theListenerHearsOfEachAttemptAndOnceOfTheEnd() {
+        List<String> heard = new ArrayList<>();
+        LoginWait logins = new LoginWait(ManualTime.startingAt(Instant.EPOCH));
+        logins.allowWhile(() -> true, heard::add);
+
+        Object result = logins.repeat(
+                () -> heard.size() < 2 ? new SaslAuthenticationException("expired") : "done", same -> same);
+
+        assertThat(result).isEqualTo("done");
+        assertThat(heard)
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("attempt 1 of 7", "expired"),
+                        second -> assertThat(second).contains("attempt 2 of 7"),
+                        end -> assertThat(end).isEmpty());
+    }
+}
