@@ -100,7 +100,8 @@ public final class HealthMonitor implements AutoCloseable {
      * Returns a builder.
      *
      * @param adminConfigs how to reach the cluster, as for {@code Admin.create}; timeouts that these configs do not set are derived from
-     *     {@link HealthMonitorBuilder#callTimeout}
+     *     {@link HealthMonitorBuilder#callTimeout}. With kafka-clients 3.9 or {@code metadata.recovery.strategy=none}, the monitor sets
+     *     {@code metadata.max.age.ms} to at most 5 s, because such a client is stuck once all brokers that it knows are down
      * @return the builder
      */
     public static HealthMonitorBuilder builder(Map<String, Object> adminConfigs) {

@@ -10,6 +10,7 @@ import io.quorate.health.HealthSection;
 import io.quorate.health.HealthStatus;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.internal.ClientFeature;
+import io.quorate.internal.admin.AdminClients;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.time.Time;
@@ -326,7 +327,11 @@ public final class HealthMonitorBuilder {
     }
 
     private Supplier<Map<String, Object>> configs() {
-        Map<String, Object> fixed = adminConfigs;
+        Map<String, Object> fixed = new HashMap<>(adminConfigs);
+        if (!AdminClients.rebootstraps(fixed)) {
+            // Such a client forgets a broker that stops, and must learn of its return before the next one stops.
+            fixed.put(AdminClientConfig.METADATA_MAX_AGE_CONFIG, Math.min(interval.toMillis(), 5_000));
+        }
         Supplier<String> servers = bootstrapServers;
         return () -> {
             Map<String, Object> configs = new HashMap<>(fixed);

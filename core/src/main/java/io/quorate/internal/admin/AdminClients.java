@@ -41,7 +41,7 @@ public final class AdminClients {
     }
 
     /** Whether a client forgets the brokers that it knows when it can connect to none, as those of 4.0 or newer do by default. */
-    static boolean rebootstraps(Map<String, Object> resolved) {
+    public static boolean rebootstraps(Map<String, Object> resolved) {
         return AdminClientConfig.configNames().contains(REBOOTSTRAP_TRIGGER)
                 && !String.valueOf(resolved.get("metadata.recovery.strategy"))
                         .strip()

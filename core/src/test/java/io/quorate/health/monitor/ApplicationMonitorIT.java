@@ -9,6 +9,7 @@ import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.Layout;
+import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.testkit.distribution.KafkaDistribution;
@@ -149,6 +150,46 @@ class ApplicationMonitorIT {
             cluster.start(1, 2);
             awaitInARow(dir, 1, "UP .*");
             cluster.kill(1, 2, 3);
+        } finally {
+            applications.forEach(Process::destroyForcibly);
+        }
+    }
+
+    /** A client drops a stopped broker from its list. Before 4.0, it is lost once the brokers that it still knows are down. */
+    @Test
+    void aRollOfTwoBrokersDoesNotEndReadiness(@TempDir Path dir) throws Exception {
+        List<Process> applications = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.builder()
+                        .node(NodeSpec.broker(1))
+                        .node(NodeSpec.broker(2))
+                        .node(NodeSpec.controller(3))
+                        .timeouts(Timeouts.KAFKA_DEFAULTS)
+                        .security(Security.saslScram().withAuthorizer())
+                        .property("min.insync.replicas", "1")
+                        .startTimeout(Duration.ofMinutes(3))
+                        .start();
+                Live live = new Live(cluster)) {
+            for (String topic : List.of("orders", "opaque")) {
+                live.topic(topic, List.of(List.of(1, 2)), Map.of());
+                USERS.forEach(user -> grant(cluster, user, topic, AclOperation.ALL));
+            }
+            for (String user : USERS) {
+                applications.add(start(cluster, user, dir.resolve(user)));
+            }
+            awaitPolls(dir, 2, "UP .*");
+
+            Map<String, Integer> beforeRoll = pollCounts(dir);
+            for (int node : List.of(1, 2)) {
+                cluster.stop(node);
+                awaitInARow(dir, 2, "UP .*replica out of sync.*");
+                cluster.start(node);
+                awaitInARow(dir, 3, "UP .*all replicas are in sync.*");
+            }
+
+            beforeRoll.forEach(
+                    (user, count) -> assertThat(polls(dir, user).stream().skip(count))
+                            .as(user)
+                            .allMatch(line -> line.startsWith("UP ")));
         } finally {
             applications.forEach(Process::destroyForcibly);
         }
