@@ -339,7 +339,7 @@ final class NodeReadiness {
         }
         if (!isBlind && NodeUpdate.isForward(roll) && !context.update().restores(roll)) {
             reasons.add("A repeated call only waits for a running node. If you correct its files, restart it yourself,"
-                    + " when RestartSafety allows that.");
+                    + " when RestartSafety.check allows that (docs/health.md#before-you-stop-a-node).");
         }
         reasons.add("No further nodes were restarted. Fix the cause and " + context.nextCalls());
         return new RunStoppedException(Outcome.BLOCKED, reasons);
