@@ -25,12 +25,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +89,7 @@ class LostRackIT {
             awaitWrites(admin);
             cluster.kill(3, 4);
             await(() -> admin.describeCluster().nodes().get().size() == 3);
+            awaitMetadataOnEveryBroker(admin);
             assertThat(printed(() -> OnCallGuide.checkHealth(quorate))).contains("partitions-under-min-isr");
             startApplication(cluster, Map.of());
 
@@ -172,6 +176,20 @@ class LostRackIT {
 
     private static StartUpResult check(Quorate quorate) {
         return quorate.topics().ensure(POLICIES, Mode.VALIDATE, Duration.ofSeconds(30));
+    }
+
+    /** Health may ask a broker that still looks for the new controller. One that reports a later write has applied all before it. */
+    private static void awaitMetadataOnEveryBroker(Admin admin) throws Exception {
+        var marker = new AlterConfigOp(new ConfigEntry("max.connections", "9999"), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(marker)))
+                .all()
+                .get();
+        for (String id : List.of("1", "2", "5")) {
+            var broker = List.of(new ConfigResource(ConfigResource.Type.BROKER, id));
+            await(() -> admin.describeConfigs(broker).all().get().values().stream()
+                    .allMatch(config ->
+                            "9999".equals(config.get("max.connections").value())));
+        }
     }
 
     private static void awaitWrites(Admin admin) throws Exception {
