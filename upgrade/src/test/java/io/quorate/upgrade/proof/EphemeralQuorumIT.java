@@ -94,13 +94,24 @@ class EphemeralQuorumIT {
             // The steps of docs/upgrades/recovery.md. Without a quorum, a combined node takes five minutes to shut down
             // cleanly.
             Files.write(keystore, Files.readAllBytes(Path.of(valid)));
-            for (int node : VOTERS) {
+            int empty = pods.stops().get(pods.stops().size() - 1);
+            for (int node : VOTERS.stream().filter(voter -> voter != empty).toList()) {
                 cluster.kill(node);
                 cluster.launch(node);
                 var listener = cluster.node(node).controllerEndpoint().orElseThrow();
                 Await.until(() -> assertThatCode(() -> new Socket(listener.host(), listener.port()).close())
                         .doesNotThrowAnyException());
             }
+            Await.until(() -> assertThatCode(() -> assertThat(cluster.admin()
+                                    .describeMetadataQuorum()
+                                    .quorumInfo()
+                                    .get()
+                                    .leaderId())
+                            .isIn(VOTERS)
+                            .isNotEqualTo(empty))
+                    .doesNotThrowAnyException());
+            cluster.kill(empty);
+            cluster.launch(empty);
             assertThatCode(() -> Recovery.of(cluster).await(LIMIT))
                     .as(() -> VOTERS.stream()
                             .map(node ->
