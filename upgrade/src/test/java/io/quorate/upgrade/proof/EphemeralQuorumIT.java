@@ -102,14 +102,11 @@ class EphemeralQuorumIT {
                 Await.until(() -> assertThatCode(() -> new Socket(listener.host(), listener.port()).close())
                         .doesNotThrowAnyException());
             }
-            Await.until(() -> assertThatCode(() -> assertThat(cluster.admin()
-                                    .describeMetadataQuorum()
-                                    .quorumInfo()
-                                    .get()
-                                    .leaderId())
-                            .isIn(VOTERS)
-                            .isNotEqualTo(empty))
-                    .doesNotThrowAnyException());
+            Await.until(() -> {
+                var quorum =
+                        cluster.admin().describeMetadataQuorum().quorumInfo().get();
+                assertThat(quorum.leaderId()).isIn(VOTERS).isNotEqualTo(empty);
+            });
             cluster.kill(empty);
             cluster.launch(empty);
             assertThatCode(() -> Recovery.of(cluster).await(LIMIT))
