@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Journals that releases wrote: of {@link SimulatedMigration} up to the finalization, and of a real takeover that failed. */
@@ -85,6 +86,23 @@ class ReleasedMigrationTest {
         assertThat(records).hasSize(size);
         assertThat(new RunJournal(records, Time.system()).isIntended(action, of))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "upgrade-journal-followers, 17, STOP, RESTART/2, ifFollowersLost, true",
+        "upgrade-journal-restored, 26, EXPECTED_SETTINGS, saved/2, log.retention.hours, 900"
+    })
+    void aRestartKeepsItsIntents(ArgumentsAccessor row) throws IOException {
+        List<UpgradeRecord> records = FileUpgradeJournal.in(
+                        ReleasedFile.of("e1bf81cc/" + row.getString(0)).copyTo(directory))
+                .read("c2FtcGxlcy1lMWJmODFjYw");
+
+        assertThat(records).hasSize(row.getInteger(1));
+        assertThat(new RunJournal(records, Time.system())
+                        .intent(row.get(2, RunJournal.Action.class), row.getString(3))
+                        .orElseThrow())
+                .containsEntry(row.getString(4), row.getString(5));
     }
 
     @Test

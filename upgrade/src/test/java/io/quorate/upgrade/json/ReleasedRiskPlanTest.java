@@ -27,6 +27,19 @@ class ReleasedRiskPlanTest {
     }
 
     @Test
+    void aPlanWithAnUnparsableEditAcceptsItsTicket() throws IOException {
+        try (InputStream in = Files.newInputStream(
+                ReleasedFile.of("e1bf81cc/upgrade-plan.json").path())) {
+            UpgradePlan plan = UpgradePlanJson.read(in);
+
+            plan.requireSameAs(ReleasedFile.of("e1bf81cc/ticket-restart.json").text());
+            assertThat(plan.fingerprint())
+                    .isEqualTo("0e0b08f215b9a4261d5b6eefbac5c822f851de2ddb2c18e3a065b55b7c351cbc");
+            assertThat(plan.describe()).contains("num.io.threads=four");
+        }
+    }
+
+    @Test
     void theSavedPlanKeepsItsTopicsAtRiskAndAcceptsItsTicket() throws IOException {
         ReleasedFile file = ReleasedFile.of("bb4c173/upgrade-plan.json");
         assertThat(file.text()).contains(". Topics: archive");
