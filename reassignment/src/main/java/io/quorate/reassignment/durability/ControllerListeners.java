@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
-/** Where a node that is both broker and controller listens for the quorum, taken from its own broker configs. */
+/** Reads the controller listeners from a node's broker configs. */
 final class ControllerListeners {
     /** Addresses that a listener may be bound to and that nobody can connect to from elsewhere. */
     private static final Set<String> EVERYWHERE = Set.of("", "0.0.0.0", "::", "[::]");
@@ -30,6 +31,18 @@ final class ControllerListeners {
             endpoints.add(new ControllerEndpoint(name.strip(), endpoint.get()));
         }
         return endpoints;
+    }
+
+    /** Whether the node logs in to the controllers with SCRAM. It uses the first of their listeners. */
+    static boolean usesScram(ConfigSet configs) {
+        String listener = configs.value("controller.listener.names")
+                .orElse("")
+                .replaceAll(",.*", "")
+                .strip();
+        return configs.value("sasl.mechanism.controller.protocol").orElse("").startsWith("SCRAM")
+                && configs.value("listener.security.protocol.map")
+                        .orElse(listener + ":" + listener)
+                        .matches("(?is)(.*,)?\\s*" + Pattern.quote(listener) + "\\s*:\\s*SASL.*");
     }
 
     /** Listeners are written {@code NAME://host:port,NAME://host:port}. */

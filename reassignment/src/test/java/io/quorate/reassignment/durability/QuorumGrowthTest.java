@@ -28,8 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QuorumGrowthTest {
     private static final DurabilityPolicy POLICY = DurabilityPolicy.builder().build();
@@ -234,6 +237,70 @@ class QuorumGrowthTest {
     }
 
     @Test
+    void addsNoVoterAtTheAddressOfAnother() {
+        ClusterState copied = advertising(cluster(1, 2, 3), 2, "HOST1");
+        DurabilityPolicy named =
+                DurabilityPolicy.builder().controllerEndpoint(2, at(2).get(0)).build();
+        String ticket =
+                DurabilityPlanner.targeting(POLICY).plan(cluster(1, 2, 3)).toJson();
+
+        assertThat(plan(copied).steps()).isEmpty();
+        assertThat(plan(copied).advice().get(0).describe()).contains("Controller 2", "advertised.listeners");
+        assertThat(QuorumGrowth.plan(named, copied, node -> false).steps()).isEmpty();
+        assertThat(DurabilityPlanner.following(ticket).plan(copied).steps()).noneMatch(AddVoter.class::isInstance);
+        assertThat(nodes(plan(advertising(cluster(1, 2, 3, 4, 5), 2, "host3")))).containsExactly(4, 5);
+        assertThat(plan(advertising(withNewDisk(cluster(1, 2, 3), 3), 3, "host1"))
+                        .steps())
+                .isEmpty();
+    }
+
+    @Test
+    void aReplacementMayHaveTheAddressOfItsPredecessor() {
+        MetadataQuorum lost = withNewDisk(cluster(1, 2, 3), 3).quorum().orElseThrow();
+        ClusterState replaced = withQuorum(
+                fence(cluster(1, 2, 3, 4), 3),
+                new MetadataQuorum(
+                        lost.leadership(),
+                        lost.voters(),
+                        quorum(List.of(1), List.of(4)).observers(),
+                        Map.of()));
+        DurabilityPolicy retiring = DurabilityPolicy.builder().retire(Set.of(3)).build();
+
+        assertThat(QuorumGrowth.plan(retiring, advertising(replaced, 4, "host3"), node -> false)
+                        .steps())
+                .containsExactly(new AddVoter(4, new Uuid(9, 4), at(3)));
+        assertThat(plan(advertising(withNewDisk(cluster(1, 2, 3), 3), 3, "host3"))
+                        .steps())
+                .singleElement()
+                .isInstanceOf(ReplaceVoter.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SCRAM-SHA-256, 'A:SSL, controller:SASL_SSL', true",
+        "PLAIN, CONTROLLER:SASL_SSL, false",
+        "SCRAM-SHA-256, 'NO_CONTROLLER:SASL_SSL,CONTROLLER:SSL', false"
+    })
+    void scramBetweenControllersIsNotedBeforeAndAfterTheGrowth(String mechanism, String protocols, boolean isNoted) {
+        ClusterState before = withBrokerConfig(
+                withBrokerConfig(cluster(1, 2, 3), 1, "sasl.mechanism.controller.protocol", mechanism),
+                1,
+                "listener.security.protocol.map",
+                protocols);
+
+        for (ClusterState state : List.of(before, withQuorum(before, quorum(List.of(1, 2, 3), List.of())))) {
+            DurabilityPlan plan = DurabilityPlanner.targeting(POLICY).plan(state);
+            assertThat(plan.problems()).isEmpty();
+            assertThat(plan.describe().contains("KAFKA-15513")).isEqualTo(isNoted);
+        }
+        assertThat(DurabilityPlanner.targeting(
+                                DurabilityPolicy.builder().controllers(1).build())
+                        .plan(before)
+                        .describe())
+                .doesNotContain("SCRAM");
+    }
+
+    @Test
     void plansNothingWhereTheQuorumOrTheFeaturesWereNotSeen() {
         ClusterState seen = cluster(1, 2, 3);
         ClusterState blank = ClusterState.builder("cluster", NOW).build();
@@ -257,5 +324,18 @@ class QuorumGrowthTest {
 
     private static List<ControllerEndpoint> at(int node) {
         return List.of(new ControllerEndpoint("CONTROLLER", new Endpoint("host" + node, 9093)));
+    }
+
+    /** Each voter is registered at its own host, and one node advertises this one. */
+    private static ClusterState advertising(ClusterState state, int node, String host) {
+        MetadataQuorum quorum = state.quorum().orElseThrow();
+        return withQuorum(
+                withBrokerConfig(state, node, "advertised.listeners", "CONTROLLER://" + host + ":9093"),
+                new MetadataQuorum(
+                        quorum.leadership(),
+                        quorum.voters(),
+                        quorum.observers(),
+                        quorum.voters().stream()
+                                .collect(Collectors.toMap(QuorumReplica::nodeId, voter -> at(voter.nodeId())))));
     }
 }

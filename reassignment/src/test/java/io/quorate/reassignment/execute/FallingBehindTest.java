@@ -192,6 +192,16 @@ class FallingBehindTest {
                 .hasSize(1);
     }
 
+    @Test
+    void aReceiverThatFetchesNothingIsNotBlamedOnProducers() {
+        rig.throttle = Optional.of(DataRate.ofMegabytesPerSecond(500));
+        quota.bandwidth = 0;
+
+        assertThat(rig.run(cluster, plan).describe())
+                .contains("clicks-0 received nothing", "failed logins")
+                .doesNotContain("producers");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {100, 180})
     void retentionNeitherHidesNorFakesProgress(int megabytes) {

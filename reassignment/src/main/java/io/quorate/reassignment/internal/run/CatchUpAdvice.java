@@ -14,7 +14,8 @@ import java.util.Optional;
 final class CatchUpAdvice {
     private long advised;
 
-    Optional<String> describe(RunContext context, Map<PartitionProgress, Double> behind) {
+    /** The {@code alternative} follows any advice about rates. */
+    Optional<String> describe(RunContext context, Map<PartitionProgress, Double> behind, String alternative) {
         if (behind.isEmpty()) {
             return Optional.empty();
         }
@@ -24,9 +25,10 @@ final class CatchUpAdvice {
             advised = (long) Math.ceil(1.5 * needed);
         }
         // Raising a throttle that is not the limit would never end. The 1 % covers the rounding of a printed rate.
-        String advice = context.throttle()
-                .rate()
-                .map(rate -> advised > 1.01 * rate.bytesPerSecond()
+        Optional<DataRate> throttle = context.throttle().rate();
+        boolean isThrottled =
+                throttle.filter(rate -> advised > 1.01 * rate.bytesPerSecond()).isPresent();
+        String advice = throttle.map(rate -> isThrottled
                         ? "it needs a throttle, and spare bandwidth, of at least " + DataRate.ofBytesPerSecond(advised)
                         : "the throttle is high enough; if this lasts, check the network and disks of its brokers")
                 .orElse("it needs spare bandwidth of at least " + DataRate.ofBytesPerSecond(advised));
@@ -34,9 +36,14 @@ final class CatchUpAdvice {
                 behind.keySet(),
                 Comparator.comparing(PartitionProgress::sinceGrowth)
                         .thenComparing(copy -> copy.partition().toString()));
-        return Optional.of(
-                longest.partition() + Text.more(behind.size() - 1, " ") + " cannot keep up with producers (for about "
-                        + Text.elapsed(Duration.ofMinutes(
-                                Math.max(1, longest.sinceGrowth().toMinutes()))) + "): " + advice);
+        String subject = longest.partition() + Text.more(behind.size() - 1, " ");
+        String since = " (for about "
+                + Text.elapsed(
+                        Duration.ofMinutes(Math.max(1, longest.sinceGrowth().toMinutes()))) + "): ";
+        if (!isThrottled && behind.keySet().stream().allMatch(copy -> copy.bytes() == 0)) {
+            return Optional.of(subject + " received nothing" + since
+                    + "check the log of the receiving broker, for example for failed logins or connections");
+        }
+        return Optional.of(subject + " cannot keep up with producers" + since + advice + alternative);
     }
 }

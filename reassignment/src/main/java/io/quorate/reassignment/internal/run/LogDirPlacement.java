@@ -250,7 +250,7 @@ public final class LogDirPlacement {
         measure(state, pending, futures);
         holding.addAll(context.claims().reasons());
         offline.stream().limit(3).forEach(move -> holding.add(move + " waits for its broker, which is offline"));
-        advice.describe(context, meter.behindFor(context.limits().stalledAfter(), context.nanos()))
+        advice.describe(context, meter.behindFor(context.limits().stalledAfter(), context.nanos()), "")
                 .ifPresent(text -> holding.add("the log dir copy of " + text));
         context.reporter().holding(holding);
         return new Look(

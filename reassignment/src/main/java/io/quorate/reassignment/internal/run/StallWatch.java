@@ -86,7 +86,7 @@ final class StallWatch {
     Optional<String> fallingBehind(Set<Integer> online) {
         Map<PartitionProgress, Double> behind = meter.behindFor(context.limits().stalledAfter(), online);
         behind.keySet().removeIf(copy -> complete.containsKey(copy.partition()));
-        return advice.describe(context, behind).map(text -> meter.sharesBroker(behind.keySet()) ? text + FEWER : text);
+        return advice.describe(context, behind, meter.sharesBroker(behind.keySet()) ? FEWER : "");
     }
 
     /** Explains a move whose copy has long been complete. It grows with its producers and has no lag, so it does not look stalled. */
