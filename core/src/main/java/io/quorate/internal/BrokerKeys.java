@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +18,13 @@ import java.util.stream.Stream;
  * is newer than the table counts as the newest one in it.
  */
 public final class BrokerKeys {
+    public static final String PROVIDERS = "config.providers";
+
+    private static final Pattern PROVIDER_CLASS = Pattern.compile("^config\\.providers\\.([^.]+)\\.class$");
+
+    /** A reference to a config provider. A start script's {@code ${NAME:-default}} is none. */
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w-]+):(?![-=?+])[^}]*}");
+
     private static final List<String> LINES = new ArrayList<>();
     private static final Map<String, Key> KEYS = read();
 
@@ -105,6 +113,28 @@ public final class BrokerKeys {
     /** Tells whether a value is only known on its node, because a config provider or Kubernetes completes it. */
     public static boolean hasVariable(String value) {
         return value.contains("${") || value.contains("$(");
+    }
+
+    /** Returns the config providers that a value refers to. Never show them, because they may be part of a password. */
+    public static List<String> referredProviders(String value) {
+        return REFERENCE.matcher(value).results().map(found -> found.group(1)).toList();
+    }
+
+    /**
+     * Returns the config providers that a node loads: those that are listed and have a class.
+     *
+     * @param keys the keys in its file
+     * @param listed the value of {@code config.providers}, which brokers hide before Kafka 4.2
+     */
+    public static List<String> loadedProviders(Set<String> keys, Optional<String> listed) {
+        return keys.stream()
+                .flatMap(key -> PROVIDER_CLASS.matcher(key).results())
+                .map(found -> found.group(1))
+                .filter(name -> listed.map(all ->
+                                List.of(all.strip().split("\\s*,\\s*", -1)).contains(name))
+                        .orElse(keys.contains(PROVIDERS)))
+                .sorted()
+                .toList();
     }
 
     /**

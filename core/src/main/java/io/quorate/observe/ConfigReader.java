@@ -66,8 +66,9 @@ final class ConfigReader {
     private static final Set<String> BROKER_SECRETS =
             Set.of("delegation.token.master.key", "delegation.token.secret.key", "allow.everyone.if.no.acl.found");
 
-    /** Of one listener and its mechanism: brokers take them for secrets, as they do with all keys that they do not know. */
-    private static final Pattern OAUTH = Pattern.compile("listener\\.name\\..+\\.sasl\\.oauthbearer\\..+");
+    /** Likewise the OAuth settings of a listener, config providers, and stores that are given as PEM text. */
+    private static final Pattern MORE_SECRETS = Pattern.compile("listener\\.name\\..+\\.sasl\\.oauthbearer\\..+"
+            + "|config\\.providers(\\.[^.]+\\.class)?|.*ssl\\.(keystore\\.key|truststore\\.certificates)");
 
     private final AdminCalls calls;
     private final Set<String> topicKeys;
@@ -158,7 +159,8 @@ final class ConfigReader {
                     || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
                     || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
             boolean told = BROKER_SECRETS.contains(entry.name())
-                    || (entry.isSensitive() && OAUTH.matcher(entry.name()).matches());
+                    || (entry.isSensitive()
+                            && MORE_SECRETS.matcher(entry.name()).matches());
             String value = ConfigCalls.configuredValue(entry);
             if (ofBroker && told) {
                 values.put(entry.name(), ConfigValue.hidden(ConfigCalls.source(entry.source())));

@@ -3,6 +3,10 @@ package io.quorate.topology;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
+import io.quorate.internal.BrokerKeys;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,5 +41,16 @@ record FormerNode(
 
     boolean hasProperties() {
         return !properties.isEmpty();
+    }
+
+    /** The config providers that the node loads after these edits. */
+    List<String> providers(NodeEdits edits) {
+        Map<String, String> file = new HashMap<>(properties);
+        file.putAll(edits.set());
+        Set<String> keys = new HashSet<>(unknownKeys);
+        keys.addAll(file.keySet());
+        keys.removeAll(edits.unset());
+        file.keySet().retainAll(keys);
+        return BrokerKeys.loadedProviders(keys, Optional.ofNullable(file.get(BrokerKeys.PROVIDERS)));
     }
 }

@@ -42,7 +42,7 @@ final class LiveTopology {
                         + state.brokerConfigs().gaps().stream()
                                 .map(Gap::describe)
                                 .toList() + "." + ALTERNATIVE));
-        ClusterTopologyBuilder builder = ClusterTopology.builder(state.clusterId())
+        ClusterTopologyBuilder builder = new ClusterTopologyBuilder(state.clusterId())
                 .quorum(need(state.features(), "features").isQuorumDynamic() ? QuorumKind.DYNAMIC : QuorumKind.STATIC)
                 .durability(durability(any));
         Map<Integer, TopologyNode.Builder> nodes = new TreeMap<>();

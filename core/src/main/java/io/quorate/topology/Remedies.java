@@ -10,6 +10,10 @@ final class Remedies {
             + " an empty disk can erase data. Replace it from this change's topology(), and recreate containers one at"
             + " a time (docs/topology.md#after-the-first-start).";
 
+    /** For what a topology cannot express. */
+    static final String COPY =
+            "start new nodes from copies of a running node's file (docs/one-to-three.md#from-copies-of-its-file)";
+
     private Remedies() {}
 
     /** Returns the Java call that declares a property. */

@@ -3,6 +3,7 @@ package io.quorate.topology;
 
 import io.quorate.internal.text.Text;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 
 /** Refuses generated files that would take a running node from its data, or found a second quorum beside it. */
 final class RunningNodes {
@@ -28,6 +29,25 @@ final class RunningNodes {
                     + " nodes with ClusterTopology.builder, and generate the files from"
                     + " changeFrom(quorate.topology()).topology().");
         }
+        if (topology.isForNewCluster() && !topology.isRead && !isUuid(topology.clusterId())) {
+            throw invalidId(topology.clusterId());
+        }
+    }
+
+    private static boolean isUuid(String text) {
+        try {
+            Uuid id = Uuid.fromString(text);
+            return id.toString().equals(text) && !Uuid.RESERVED.contains(id);
+        } catch (IllegalArgumentException malformed) {
+            return false;
+        }
+    }
+
+    static IllegalArgumentException invalidId(String clusterId) {
+        return new IllegalArgumentException("Invalid id for a new cluster: \"" + clusterId
+                + "\". A unique id keeps nodes from joining the wrong cluster, so generate one with"
+                + " ClusterTopology.randomClusterId() or kafka-storage random-uuid. A running cluster must keep its id:"
+                + " generate its files from changeFrom(quorate.topology()).topology().");
     }
 
     static void requirePod(ClusterTopology topology, TopologyNode node, String podHost) {

@@ -55,7 +55,7 @@ final class TopologyText {
     /** Brokers reveal only their release line, which has the patch number 0. The builder's default has another. */
     private static String release(ClusterTopology topology) {
         Release release = topology.release();
-        if (topology.isRead && release.equals(ClusterTopology.builder(topology.clusterId()).release)) {
+        if (topology.isRead && release.equals(new ClusterTopologyBuilder(topology.clusterId()).release)) {
             return "";
         }
         return "Kafka " + (topology.isRead ? release.major() + "." + release.minor() : release) + ", ";

@@ -117,7 +117,11 @@ class UsersTextTest {
     @ParameterizedTest
     @MethodSource("texts")
     void kubernetesScript(String text) throws Exception {
-        ClusterTopology topology = secured(text).combined(1).build();
+        assertThat(formatOfPod(secured(text).combined(1).build()))
+                .contains("<--config></etc/quorate/k-0.properties>", scram(text));
+    }
+
+    private String formatOfPod(ClusterTopology topology) throws Exception {
         PodManifests pods = new PodManifests(
                 topology,
                 new PodSettings("n", "apache/kafka", "1Gi", Optional.empty(), 1, 1, OptionalInt.empty()),
@@ -127,8 +131,7 @@ class UsersTextTest {
         String script = (String) at(set, "spec", "template", "spec", "initContainers", 0, "command", 2);
 
         // Kubernetes reduces $$ to $, and leaves a reference to an unknown variable as it is.
-        assertThat(run("HOSTNAME=k-0; " + script.replace("$$", "$")))
-                .contains("<--config></etc/quorate/k-0.properties>", scram(text));
+        return run("HOSTNAME=k-0; " + script.replace("$$", "$"));
     }
 
     @Test
@@ -139,6 +142,22 @@ class UsersTextTest {
                 .startsWith("</h/my kafka/storage.sh><format>")
                 .contains("<--config></h/my files/n>");
         assertThat(format.shell("sudo kafka-storage.sh")).startsWith("sudo kafka-storage.sh format");
+    }
+
+    @ParameterizedTest
+    @MethodSource("texts")
+    @ValueSource(strings = {"MkU3OEVBNTcwNTJENDM2Qk", "-1", "true"})
+    void theIdOfARunningCluster(String id) throws Exception {
+        ClusterTopology declared = ClusterTopology.builder(id)
+                .node(TopologyNode.combined(1).host("k").build())
+                .build();
+        ClusterTopology running = declared.changeFrom(declared).topology();
+        Object compose =
+                yaml(ComposeFile.of(running).get(0).content()).iterator().next();
+
+        assertThat(List.of(run(interpolated(at(compose, "services", "k", "command", 0))), formatOfPod(running)))
+                .allSatisfy(words -> assertThat(words)
+                        .contains("<--cluster-id" + (id.startsWith("-") ? "=" : "><") + id + "><--config>"));
     }
 
     @ParameterizedTest

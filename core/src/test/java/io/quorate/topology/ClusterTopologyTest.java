@@ -4,6 +4,7 @@ package io.quorate.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.deploy.StorageFormat;
 import io.quorate.topology.Outcome.Writes;
 import java.time.Duration;
 import java.util.List;
@@ -45,8 +46,10 @@ class ClusterTopologyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"notauuid", "", "AAAAAAAAAAAAAAAAAAAAAA", "q1Sh-9_ISia_zwGINzRvyQ=="})
-    void aClusterIdThatKafkaWouldNotMakeIsRefused(String id) {
-        assertThatThrownBy(() -> ClusterTopology.builder(id)).hasMessageContaining("random-uuid");
+    void aClusterIdThatKafkaWouldNotMakeFoundsNoCluster(String id) {
+        assertThatThrownBy(() ->
+                        StorageFormat.of(ClusterTopology.builder(id).combined(1).build(), 1, "server.properties"))
+                .hasMessageContaining("random-uuid");
     }
 
     @Test

@@ -133,15 +133,26 @@ class TopologyDiffTest {
 
     @Test
     void votersAreComparedWithTheirDirectoryIds() {
-        TopologyDiff ids = declared.difference(live().quorum(Observed.present(quorum(
+        ClusterState grown = live().quorum(Observed.present(quorum(
                         voter(1, Uuid.randomUuid()),
                         voter(2, Uuid.ZERO_UUID),
                         voter(3, declared.directoryId(declared.node(3))))))
-                .build());
+                .build();
+        ClusterTopologyBuilder withIds =
+                ClusterTopology.builder(declared.clusterId()).quorum(QuorumKind.DYNAMIC);
+        declared.nodes()
+                .forEach((id, node) -> withIds.node(TopologyNode.combined(id)
+                        .rack(node.rack().orElseThrow())
+                        .directoryId(declared.directoryId(node))
+                        .build()));
+        TopologyDiff ids = withIds.build().difference(grown);
         TopologyDiff others = declared.difference(
                 live().quorum(Observed.present(quorum(voter(1, Uuid.ZERO_UUID), voter(8, Uuid.randomUuid()))))
                         .build());
 
+        assertThat(declared.difference(grown).differences())
+                .as("no id was declared")
+                .isEmpty();
         assertThat(ids.differences()).extracting(Difference::subject).containsExactly("directory id of controller 1");
         assertThat(others.differences()).extracting(Difference::live).containsExactly("[1, 8]");
     }
