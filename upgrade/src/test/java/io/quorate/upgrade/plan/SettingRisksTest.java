@@ -497,6 +497,50 @@ class SettingRisksTest {
     }
 
     @Test
+    void aPasswordThatRefersToAMissingProviderIsRefused() {
+        String key = "listener.name.apps.plain.sasl.jaas.config";
+        String login = "Plain required user_app=\"${vault:/secrets:app}\";";
+        Map<String, String> change = new HashMap<>(Map.of(key, login, "config.providers.vault.class", "a.Provider"));
+
+        assertThat(plan(setting(key, login)).describe())
+                .contains("configs FAILED", "lacks the config provider")
+                .doesNotContain("vault");
+        assertThat(blocking(plan(setting(key, login).override(PreflightCheck.CONFIGS, "it is in the file"))))
+                .isEmpty();
+        assertThat(blocking(plan(setting(key, "Plain required user_app=\"${PASSWORD:-none}\";"))))
+                .isEmpty();
+        assertThat(blocking(plan(UpgradeRequest.restart().change(ConfigChange.of(change, Set.of())))))
+                .as("the provider is not listed")
+                .containsExactly(PreflightCheck.CONFIGS);
+        change.put("config.providers", "vault");
+        assertThat(blocking(plan(UpgradeRequest.restart().change(ConfigChange.of(change, Set.of())))))
+                .isEmpty();
+    }
+
+    @Test
+    void aProviderIsDroppedOnlyTogetherWithItsClass() {
+        settings.put("config.providers.own.class", List.of(ConfigValue.hidden(Source.STATIC_BROKER)));
+        for (ConfigValue listed :
+                List.of(ConfigValue.hidden(Source.STATIC_BROKER), new ConfigValue("own", Source.STATIC_BROKER))) {
+            settings.put("config.providers", List.of(listed));
+
+            assertThat(List.of(
+                            setting("config.providers", "secrets"),
+                            UpgradeRequest.restart().change(ConfigChange.of(Map.of(), Set.of("config.providers")))))
+                    .allSatisfy(request -> assertThat(plan(request).describe())
+                            .contains("configs FAILED", "would lose the config provider own"));
+            assertThat(List.of(
+                            UpgradeRequest.restart(),
+                            setting("config.providers", "secrets, own"),
+                            setting("ssl.key.password", "${own:/secrets:key}"),
+                            UpgradeRequest.restart()
+                                    .change(ConfigChange.of(
+                                            Map.of(), Set.of("config.providers", "config.providers.own.class")))))
+                    .allSatisfy(request -> assertThat(blocking(plan(request))).isEmpty());
+        }
+    }
+
+    @Test
     void theTextShowsEveryDifferentLoss() {
         List<String> saw = IntStream.range(0, 60)
                 .mapToObj(i -> "topics inherit retention.ms=" + i + ". Topics: t" + i)

@@ -76,10 +76,19 @@ public record MigrationAccess(
     static MigrationSigns unlessDenied(MigrationSigns found) {
         for (String gap : found.unseen()) {
             if (gap.contains(": " + Gap.Kind.DENIED + " (")) {
-                throw new RunStoppedException(
-                        Outcome.BLOCKED, List.of(Reasons.concat(gap, "."), RunStoppedException.remedy(gap)));
+                throw denied(gap);
             }
         }
         return found;
+    }
+
+    static RunStoppedException denied(String gap) {
+        String principals = Reasons.isOfFailedLogin(gap)
+                ? ""
+                : "If a controller refused before the copy, no ACL helps. Check its super.users, and that it has the"
+                        + " brokers' sasl.kerberos.principal.to.local.rules or ssl.principal.mapping.rules. To change those, stop"
+                        + " the controllers, and plan again with that controllerSetting. ";
+        return new RunStoppedException(
+                Outcome.BLOCKED, List.of(Reasons.concat(gap, "."), principals + RunStoppedException.remedy(gap)));
     }
 }

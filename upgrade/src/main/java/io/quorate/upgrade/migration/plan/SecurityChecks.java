@@ -4,8 +4,10 @@ package io.quorate.upgrade.migration.plan;
 import io.quorate.upgrade.migration.plan.internal.InterBrokerAccess;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
+import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -69,10 +71,27 @@ final class SecurityChecks {
                 .forEach(text ->
                         all.add(text + ". Unless their files have it, the run stops before it restarts a broker"));
         all.addAll(access.likely());
+        String protocol = request.protocol().toUpperCase(Locale.ROOT);
+        String mechanism = request.controllerSettings().getOrDefault("sasl.mechanism.controller.protocol", "GSSAPI");
+        if (protocol.equals("SSL")) {
+            missingRules("ssl.principal.mapping.rules").ifPresent(all::add);
+        } else if (protocol.startsWith("SASL") && mechanism.equals("GSSAPI")) {
+            missingRules("sasl.kerberos.principal.to.local.rules").ifPresent(all::add);
+        }
         return Optional.of(all)
                 .filter(missing -> !missing.isEmpty())
                 .map(missing -> new PreflightFinding(
                         PreflightCheck.CONFIGS, PreflightFinding.Severity.WARNING, missing, REMEDY, Optional.empty()));
+    }
+
+    private Optional<String> missingRules(String key) {
+        boolean isUsed = brokers.values().stream().anyMatch(one -> one.inFile().stream()
+                .anyMatch(own -> own.endsWith(key) && !one.value(own).equals(Optional.of("DEFAULT"))));
+        return isUsed && !given(key) && !given(BrokerListeners.prefixed(request.listener(), key))
+                ? Optional.of(
+                        key
+                                + ": the brokers derive principals with it. Without it, the controllers know nodes and clients by other names, which super.users and ACLs may not match")
+                : Optional.empty();
     }
 
     private boolean isInFiles(String key) {

@@ -330,6 +330,20 @@ class MigrationPlanTest {
                         "inter.broker.listener.name", "zookeeper.connect", "zookeeper.metadata.migration.enable");
     }
 
+    @ParameterizedTest
+    @CsvSource({"SASL_SSL, sasl.kerberos.principal.to.local.rules", "SSL, ssl.principal.mapping.rules"})
+    void namesTheRulesForPrincipalsThatTheControllersNeed(String protocol, String key) {
+        file(1).put(key, "RULE:own");
+        assertThat(plan().describe()).doesNotContain(key);
+
+        request.listener("CONTROLLER", protocol);
+        assertThat(plan().isExecutable()).isTrue();
+        assertThat(plan().describe()).contains(key + ": the brokers derive principals");
+
+        request.controllerSetting(key, "RULE:own");
+        assertThat(plan().describe()).doesNotContain("derive principals");
+    }
+
     @Test
     void decidesTheNextStepFromWhatIsSeen() {
         MigrationSigns half = signs(Map.of(1, MIGRATION, 2, ZOOKEEPER));
