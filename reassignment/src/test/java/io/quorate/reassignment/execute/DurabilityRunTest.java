@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -301,6 +302,33 @@ class DurabilityRunTest {
 
         assertThat(run(cluster, control).outcome()).isEqualTo(Outcome.CANCELLED);
         assertThat(cluster.writes()).isZero();
+    }
+
+    @Test
+    void aBrokerThatReturnsWhileTheRunWaitsForALoginIsNotUnregistered() {
+        ClusterState online = withTopic(cluster(1, 2, 3, 4), "orders", List.of(1, 2, 3));
+        ClusterState stopped = States.fence(online, 4);
+        DurabilityPlan plan = DurabilityPlanner.targeting(
+                        DurabilityPolicy.builder().retire(Set.of(4)).build())
+                .plan(stopped);
+        SimulatedCluster whole = new SimulatedCluster(stopped);
+        run(whole, control(), plan).requireSuccess();
+        assertThat(whole.truth().broker(4)).isEmpty();
+
+        for (int call = 1; call <= whole.calls(); call++) {
+            SimulatedCluster cluster = new SimulatedCluster(stopped);
+            cluster.failing(call, CallFault.before(() -> {
+                cluster.change(
+                        cluster.truth().toBuilder().brokers(online.brokers()).build());
+                throw new SaslAuthenticationException("The token has expired");
+            }));
+
+            String result = run(cluster, control(), plan).describe();
+
+            assertThat(cluster.truth().broker(4))
+                    .as("call %s: %s", call, result)
+                    .isPresent();
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
@@ -28,9 +29,11 @@ public final class Unregistration {
     }
 
     public static void run(ClusterGateway gateway, int broker) {
+        // The brokers are read last, because each read may wait minutes for a login.
+        TopicVisibility visibility = gateway.topicVisibility();
         ClusterState state = gateway.observe(Set.of(Section.TOPICS), name -> true);
         List<String> reasons = RunControl.unseen(state.topics());
-        gateway.topicVisibility().gap().ifPresent(gap -> reasons.add(gap.cause()));
+        visibility.gap().ifPresent(gap -> reasons.add(gap.cause()));
         state.replicaGap().ifPresent(gap -> reasons.add(gap.describe()));
         if (state.onlineBrokers().contains(broker)) {
             reasons.add("The broker is running; stop it first");

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #stop} may be called by any thread, the rest by the thread of the run.
  */
 public final class RunControl {
+    /** The writes that rest on a check, which is out of date after a wait for a login. */
+    static final Set<String> NOT_REPEATED = Set.of("reassign", "addVoter", "removeVoter", "setMinIsr", "unregister");
+
     /** A throttled copy comes in bursts, which are up to Kafka's quota window of 11 s apart. */
     static final Duration THROTTLE_PAUSE = Duration.ofSeconds(15);
 
@@ -172,9 +175,7 @@ public final class RunControl {
     /** The gateway that waits out a failed login. After a write that rests on a poll, the whole poll is repeated instead. */
     public ClusterGateway waiting(ClusterGateway gateway) {
         return logins.around(
-                ClusterGateway.class,
-                Set.of("reassign", "addVoter", "removeVoter", "setMinIsr"),
-                (method, arguments) -> method.invoke(gateway, arguments));
+                ClusterGateway.class, NOT_REPEATED, (method, arguments) -> method.invoke(gateway, arguments));
     }
 
     public Duration stallTimeout() {
