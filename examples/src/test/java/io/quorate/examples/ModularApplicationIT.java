@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.junit.KafkaTest;
+import io.quorate.testkit.junit.TestClusterExtension;
+import io.quorate.testkit.security.Security;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -16,20 +17,26 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The jars on the module path: an application requires ours, and ours require what is behind them. */
-@KafkaTest
 class ModularApplicationIT {
+    @RegisterExtension
+    static final TestClusterExtension KAFKA = TestClusterExtension.of(
+            TestCluster.builder().nodes(1).security(Security.saslScram().overTls()));
+
     private static final String DEPENDENCIES =
             ".*/(kafka-clients|zstd-jni|lz4-java|snappy-java|slf4j-api|jspecify|jackson-core|j2html|resilience4j-[a-z]+)-[0-9.-]+\\.jar";
 
@@ -64,7 +71,7 @@ class ModularApplicationIT {
                         System.out.println(ClusterTopology.builder(ClusterTopology.randomClusterId())
                                 .release("4.3.1").combined(1, 2, 3).build().html().startsWith("<"));
                     }
-                    try (Quorate quorate = Quorate.connect(java.util.Map.of("bootstrap.servers", args[0], "client.id", "shop"))) {
+                    try (Quorate quorate = Quorate.connect(java.nio.file.Path.of(args[0]))) {
                         quorate.records().forEach(RecordQuery.text("compressed"), read -> System.out.println(read.value()));
                     }
                 }
@@ -91,9 +98,16 @@ class ModularApplicationIT {
                 .createTopics(List.of(new NewTopic("compressed", 1, (short) 1)))
                 .all()
                 .get();
+        Properties settings = new Properties();
+        cluster.clientConfig()
+                .forEach((key, value) -> settings.setProperty(
+                        key, value instanceof Password secret ? secret.value() : value.toString()));
+        settings.setProperty("client.id", "shop");
+        try (var out = Files.newOutputStream(directory.resolve("client.properties"))) {
+            settings.store(out, null);
+        }
         for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
-            Map<String, Object> settings =
-                    Map.of("bootstrap.servers", cluster.bootstrapServers(), "compression.type", codec);
+            settings.setProperty("compression.type", codec);
             try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
                 producer.send(new ProducerRecord<>("compressed", codec)).get();
             }
@@ -122,7 +136,7 @@ class ModularApplicationIT {
                 modules + File.pathSeparator + "classes",
                 "-m",
                 "shop/shop.Shop",
-                cluster.bootstrapServers());
+                "client.properties");
 
         assertThat(said)
                 .contains(
