@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.deploy.RenderedCluster;
+import io.quorate.fixture.TokenProvider;
 import io.quorate.testkit.cluster.Endpoint;
 import io.quorate.testkit.cluster.TestCluster;
 import java.time.Duration;

@@ -12,6 +12,7 @@ import io.quorate.health.HealthCause;
 import io.quorate.health.HealthCheck;
 import io.quorate.health.group.GroupHealth;
 import io.quorate.health.probe.ProbeReport;
+import io.quorate.internal.FailedLogins;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
@@ -235,7 +236,7 @@ final class MonitorCycle {
         gate.silent(e);
         lastSilence = source.explain(gap);
         rejected = source.rejectsSettings();
-        if (permission != Gate.Permission.EVERYTHING) {
+        if (permission != Gate.Permission.EVERYTHING && !(FailedLogins.caused(gap) && source.awaitsToken())) {
             // The old client may hold on to addresses that are gone.
             source.renew();
             newClients++;

@@ -62,7 +62,7 @@ public final class KafkaClients {
     public static Admin admin(String purpose, Map<String, ?> settings) {
         ClientContext context = ClientContext.of(settings);
         Map<String, Object> given = context.addTo(shareable(settings));
-        return new AdminConnection(context, resolved(given), overrides -> {
+        return new AdminConnection(context, () -> resolved(given), overrides -> {
                     Map<String, Object> own = new HashMap<>(given);
                     own.putAll(overrides);
                     return create(purpose, own, Owned::new);

@@ -73,6 +73,14 @@ public final class PollingAdmin {
                 .isOnly(BootstrapCheck.Answer.REFUSED, BootstrapCheck.Answer.UNKNOWN_HOST);
     }
 
+    /** Whether the client renews an OAuth token by itself, with the settings that a new one would get from the config providers. */
+    public boolean renewsItsToken() {
+        return admin != null
+                && AdminConnection.of(admin)
+                        .filter(own -> own.usesTokens() && !own.hasNewSettings())
+                        .isPresent();
+    }
+
     /** Closes the client. The next use creates another, which looks up the addresses again. */
     public void close(Duration atMost) {
         Admin current = admin;
