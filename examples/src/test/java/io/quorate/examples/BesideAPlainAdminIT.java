@@ -202,7 +202,7 @@ class BesideAPlainAdminIT {
     @Test
     void aSilentTokenEndpointBlocksNoCallNoCancelAndNoOtherClient() throws Exception {
         try (var producer = producer()) {
-            for (int i = 0; i < 120; i++) {
+            for (int i = 0; i < 240; i++) {
                 producer.send(new ProducerRecord<>("moved", "x".repeat(500_000)))
                         .get();
             }
@@ -215,7 +215,7 @@ class BesideAPlainAdminIT {
             awaitReady(monitor);
             List<String> told = new CopyOnWriteArrayList<>();
             Reassignments moves = Reassignments.of(quorate)
-                    .throttle(DataRate.ofBytesPerSecond(500_000))
+                    .throttle(DataRate.ofMegabytesPerSecond(1))
                     .journal(new MemoryJournal())
                     .listener(event -> told.add(event.describe()));
             ReassignmentExecution move = moves.start(moves.plan(ReassignmentGoal.moveTopics(Set.of("moved"), 2)));

@@ -69,24 +69,27 @@ final class EphemeralStorage {
         if (reported == null) {
             PendingEdits.logDirs(running).stream()
                     .filter(next::isEphemeral)
-                    .forEach(dir -> discard(
-                            node,
-                            dir,
-                            state.topics().orElse(Map.of()).values().stream()
-                                    .flatMap(topic -> topic.partitions().stream()
-                                            .filter(partition ->
-                                                    partition.replicas().contains(node))
-                                            .map(partition -> topic.topicPartition(partition.index())))));
+                    .forEach(dir -> discard(node, dir, assignedTo(node)));
         } else {
             reported.stream()
                     .filter(dir -> next.isEphemeral(dir.path()))
                     .forEach(dir -> discard(
                             node,
                             dir.path(),
-                            dir.sizes().entrySet().stream()
-                                    .filter(size -> size.getValue() > 0)
-                                    .map(Map.Entry::getKey)));
+                            dir.problem().isPresent()
+                                    // A failed log dir reports nothing, so it has the replicas that no other reports.
+                                    ? assignedTo(node).filter(replica -> reported.stream()
+                                            .noneMatch(other -> other.sizes().containsKey(replica)))
+                                    : dir.sizes().entrySet().stream()
+                                            .filter(size -> size.getValue() > 0)
+                                            .map(Map.Entry::getKey)));
         }
+    }
+
+    private Stream<TopicPartition> assignedTo(int node) {
+        return state.topics().orElse(Map.of()).values().stream().flatMap(topic -> topic.partitions().stream()
+                .filter(partition -> partition.replicas().contains(node))
+                .map(partition -> topic.topicPartition(partition.index())));
     }
 
     private void discard(int node, String directory, Stream<TopicPartition> replicas) {

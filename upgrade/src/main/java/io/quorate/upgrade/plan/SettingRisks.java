@@ -16,6 +16,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.version.ReleaseLine;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -254,20 +255,12 @@ final class SettingRisks {
                     + " that " + dirs + " leaves out");
             return;
         }
-        List<String> kept =
-                Stream.of(dirs.split(",", -1)).map(SettingRisks::path).toList();
+
         used.stream()
                 .filter(dir -> !dir.topics().isEmpty())
-                // Brokers report absolute paths.
-                .filter(dir -> kept.stream()
-                        .noneMatch(one -> path(dir.path()).equals(one)
-                                || (!one.startsWith("/") && dir.path().endsWith("/" + one))))
+                .filter(dir -> !PendingEdits.isAmong(dir.path(), List.of(dirs.split(",", -1))))
                 .forEach(dir -> losses.put(
                         "broker " + node + " would no longer use " + dir.path() + ", and lose the replicas in it",
                         new TreeSet<>(dir.topics())));
-    }
-
-    private static String path(String text) {
-        return text.strip().replace('\\', '/').replaceAll("/+", "/").replaceAll("^\\./|/$", "");
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
@@ -10,17 +11,24 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every kind of run meets every condition of a node. {@link SimulatedLosses} judges the data. Give each new guard a condition here. */
+/**
+ * Every kind of run meets every condition of a node. {@link SimulatedLosses} judges the data. Give each new guard a condition here,
+ * or in {@link RollbackMatrixTest} if it concerns what was changed after the run.
+ */
 @Tag("sweep")
 class RollMatrixTest {
     private static final String HOURS = "log.retention.hours";
@@ -45,6 +53,7 @@ class RollMatrixTest {
         PASSING_FAULT,
         EPHEMERAL_AND_PASSING_FAULT,
         EPHEMERAL_AND_LONG_FAULT,
+        EPHEMERAL_AND_CRASH,
         SHORTER_IN_FILE,
         SHORTER_AND_ONE_FAILED_READ,
         UNPARSABLE
@@ -55,6 +64,9 @@ class RollMatrixTest {
 
     /** For how long after each start the followers cannot reach a broker. They leave its ISRs after 40 s. */
     private Duration fault = Duration.ZERO;
+
+    /** Whether that broker crashes once it is the last in an ISR, which ends the fault. */
+    private boolean crashes;
 
     private long faultySince;
     private long appended;
@@ -83,6 +95,14 @@ class RollMatrixTest {
 
         UpgradeResult result = call.apply(mode);
 
+        for (SimulatedNode crashed :
+                brokers().stream().filter(node -> node.lostUntil.isPresent()).toList()) {
+            assertThat(call.apply(mode).describe()).contains("BLOCKED", "kubelet");
+            crashed.start(simulation.cluster().nanos());
+            simulation.cluster().sleep(PATIENCE);
+            result = call.apply(mode);
+        }
+
         assertThat(brokers()).allMatch(node -> node.running && !node.loaded.containsValue("10MB"));
         if (!result.isSuccess()) {
             assertThat(condition)
@@ -104,11 +124,61 @@ class RollMatrixTest {
         assertThat(simulation.cluster().violations).allMatch(text -> removesQuorum && text.contains("other voters"));
     }
 
+    @Test
+    void aPodThatNeverStartsIsReverted() {
+        impose(Condition.EPHEMERAL);
+
+        assertThat(simulation
+                        .start(simulation.restart("replica.selector.class", SimulatedLifecycle.FATAL))
+                        .describe())
+                .contains("previous settings again");
+        assertThat(brokers()).allMatch(node -> node.running);
+    }
+
+    /** With an application's own Admin, no new login can be tried. */
+    @ParameterizedTest
+    @CsvSource({"RESTART, true", "RESTART, false", "SETTINGS, true", "SETTINGS, false"})
+    void aFailedLoginEndsARestartOnlyIfAnotherBrokerAcceptsANewOne(Kind kind, boolean isAcceptedElsewhere) {
+        SimulatedCluster cluster = simulation.cluster();
+        FaultyCalls faults = new FaultyCalls(cluster);
+        faults.failLogins();
+        ClusterGateway gateway = (ClusterGateway) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ClusterGateway.class}, (self, method, arguments) -> {
+                    if (method.getName().endsWith("NewLogin")) {
+                        return isAcceptedElsewhere
+                                && method.getName()
+                                        .startsWith(
+                                                cluster.node((int) arguments[0]).starts > 1 ? "refuses" : "accepts");
+                    }
+                    boolean fails = method.getName().matches("answers|loginFailure")
+                            && cluster.node((int) arguments[0]).starts > 1
+                            && cluster.nanos() < Duration.ofMinutes(3).toNanos();
+                    return fails ? faults.failure(method.getName(), arguments) : method.invoke(cluster, arguments);
+                });
+        UpgradePlan plan =
+                kind == Kind.RESTART ? plan(UpgradeRequest.restart()) : simulation.restart("num.io.threads", "12");
+        RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(
+                        gateway, simulation.lifecycle(), simulation.journal())
+                .time(cluster)
+                .runner(tasks -> tasks.forEach(Runnable::run))
+                .build();
+
+        if (isAcceptedElsewhere) {
+            assertThat(coordinator.start(plan).await(PATIENCE).describe()).contains("Clients cannot use node");
+            assertThat(Duration.ofNanos(cluster.nanos())).isLessThan(PATIENCE);
+            cluster.sleep(Duration.ofMinutes(3));
+        }
+
+        coordinator.start(plan).await(PATIENCE).requireSuccess();
+        assertThat(brokers()).allMatch(node -> node.starts == 2);
+    }
+
     private void impose(Condition condition) {
         SimulatedCluster cluster = simulation.cluster();
         cluster.oldestRecords.put(
                 "t0", cluster.now().minus(Duration.ofHours(condition == Condition.RUNS_WITH_LONGER ? 800 : 250)));
         faultySince = cluster.nanos();
+        crashes = condition == Condition.EPHEMERAL_AND_CRASH;
         if (condition.name().startsWith("EPHEMERAL")) {
             simulation.lifecycle().ephemeral.add("/tmp");
         }
@@ -118,7 +188,7 @@ class RollMatrixTest {
             case RUNS_WITH_LONGER -> runWith(HOURS, "900");
             case UNREADABLE -> simulation.lifecycle().readsFiles = false;
             case PASSING_FAULT, EPHEMERAL_AND_PASSING_FAULT -> fault = Duration.ofSeconds(70);
-            case EPHEMERAL_AND_LONG_FAULT -> fault = Duration.ofDays(1);
+            case EPHEMERAL_AND_LONG_FAULT, EPHEMERAL_AND_CRASH -> fault = Duration.ofDays(1);
             case SHORTER_IN_FILE, SHORTER_AND_ONE_FAILED_READ -> edit(HOURS, "24");
             case UNPARSABLE -> edit("message.max.bytes", "10MB");
             case NONE, EPHEMERAL -> {}
@@ -132,6 +202,11 @@ class RollMatrixTest {
             long started = partition.leader < 0 ? -1 : cluster.node(partition.leader).startedAt;
             if (started >= faultySince && cluster.nanos() - started < fault.toNanos()) {
                 isStalled = true;
+                if (crashes && partition.isr.size() == 1) {
+                    cluster.node(partition.leader).running = false;
+                    cluster.node(partition.leader).lostUntil = Optional.of(Long.MAX_VALUE);
+                    fault = Duration.ZERO;
+                }
                 partition.replicas.stream()
                         .filter(node -> node != partition.leader
                                 && cluster.nanos() - started

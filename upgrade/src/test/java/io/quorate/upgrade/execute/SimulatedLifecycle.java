@@ -56,6 +56,9 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     boolean keepsSettings = true;
     boolean readsFiles = true;
 
+    /** Whether files are generated at each start, so that every key is unreadable. */
+    boolean hasTemplates;
+
     /** How many reads of a next start fail before one succeeds. */
     int failingReads;
 
@@ -167,6 +170,9 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         }
         SimulatedNode node = cluster.node(nodeId);
         NextStart.Builder next = NextStart.builder().release(node.installed);
+        if (hasTemplates) {
+            return Observed.present(next.unreadable(keys, "it is generated").build());
+        }
         Map<String, String> values = new TreeMap<>(node.files);
         values.putAll(node.overrides);
         values.keySet().retainAll(keys);
@@ -192,6 +198,9 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         if (!node.running) {
             if (node.installed.compareTo(node.runs) < 0 && node.snapshot <= cluster.lowered && cluster.lowered >= 0) {
                 cluster.violations.add("node " + nodeId + " went back before it had a snapshot");
+            }
+            if (node.lostUntil.isPresent()) {
+                cluster.losses.stopping(node, ephemeral); // a crashed pod is replaced
             }
             Map<String, String> before = Map.copyOf(node.loaded);
             node.start(cluster.nanos());
@@ -257,6 +266,14 @@ final class SimulatedLifecycle implements BrokerLifecycle {
             cluster.violations.add("node " + nodeId + " lost its storage while it runs");
         }
         loseStorage(nodeId);
+    }
+
+    void editSavedCopies(Map<String, String> edits) {
+        kept.replaceAll((name, file) -> {
+            Map<String, String> edited = new HashMap<>(file);
+            edited.putAll(edits);
+            return edited;
+        });
     }
 
     void loseStorage(int nodeId) {

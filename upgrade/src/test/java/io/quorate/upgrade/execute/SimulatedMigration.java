@@ -335,6 +335,10 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
     }
 
     MigrationPlan plan() {
+        return plan(request());
+    }
+
+    MigrationPlan plan(MigrationRequest.Builder request) {
         Map<Integer, NodeSettings> settings = new HashMap<>();
         brokers()
                 .forEach(node -> settings.put(
@@ -349,6 +353,6 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
                         settings,
                         Optional.empty(),
                         Observed.present(read(Place.MIGRATION))),
-                request().build());
+                request.build());
     }
 }

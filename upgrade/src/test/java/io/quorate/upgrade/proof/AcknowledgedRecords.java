@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.architecture.Await;
 import io.quorate.testkit.cluster.TestCluster;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,12 +39,21 @@ final class AcknowledgedRecords {
     }
 
     void write(String acks) throws Exception {
+        write(acks, Duration.ZERO);
+    }
+
+    void write(String acks, Duration age) throws Exception {
         try (var producer = producer(acks)) {
             List<Future<?>> sends = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 String value = "acks=" + acks + " " + UUID.randomUUID();
                 values.add(value);
-                sends.add(producer.send(record(value)));
+                sends.add(producer.send(new ProducerRecord<>(
+                        PARTITION.topic(),
+                        PARTITION.partition(),
+                        Instant.now().minus(age).toEpochMilli(),
+                        "",
+                        value)));
             }
             for (Future<?> send : sends) {
                 send.get();

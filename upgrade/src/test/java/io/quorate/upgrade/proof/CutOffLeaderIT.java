@@ -135,6 +135,26 @@ class CutOffLeaderIT {
     }
 
     @Test
+    void aCrashedPodWithTheOnlyInSyncCopyIsLeftToTheKubelet() throws Exception {
+        Upgrades upgrades = new ImitatedPods(cluster, Set.of(2), this::cut).upgrades();
+        UpgradePlan plan = plan(upgrades, "num.io.threads", "5");
+        setMinIsr("1"); // so that no follower stays eligible
+        var run = upgrades.start(plan);
+        writeWithoutFollowers();
+
+        cluster.kill(2);
+        heal();
+
+        assertThat(run.await(LIMIT).describe()).contains("BLOCKED", "kubelet");
+        assertThat(upgrades.rollBack(plan).await(LIMIT).describe()).contains("BLOCKED", "kubelet");
+        cluster.start(2);
+        Recovery.of(cluster).await(LIMIT);
+        upgrades.rollBack(plan).await(LIMIT).requireSuccess();
+        setMinIsr("2");
+        records.assertAllKept();
+    }
+
+    @Test
     void thePodWithTheOnlyInSyncCopyIsKeptAndTheRepairByHandLosesNothing() throws Exception {
         ImitatedPods pods = new ImitatedPods(cluster, Set.of(2), this::cut);
         Upgrades upgrades = pods.upgrades();

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A lifecycle whose nodes on an {@code emptyDir} lose their data when it stops them. */
+/** A lifecycle whose nodes on an {@code emptyDir} lose their data when it stops them, or starts them after a crash. */
 final class ImitatedPods implements InvocationHandler {
     private final TestCluster cluster;
     private final BrokerLifecycle real;
@@ -56,6 +56,12 @@ final class ImitatedPods implements InvocationHandler {
             file.keySet().retainAll((Set<?>) arguments[1]);
             file.forEach(next::setting);
             return Observed.present(next.build());
+        }
+        if (method.getName().equals("start")
+                && arguments[1] instanceof Integer node
+                && onEmptyDir.contains(node)
+                && real.status(node).isStopped()) {
+            FileDeletion.delete(cluster.node(node).dataDirectory());
         }
         try {
             Object result = method.invoke(real, arguments);

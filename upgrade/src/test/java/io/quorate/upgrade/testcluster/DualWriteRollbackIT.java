@@ -13,19 +13,24 @@ import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.CommandZooKeeper;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.MigrationStep;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
+import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -186,6 +191,48 @@ class DualWriteRollbackIT {
                     .extracting(config -> config.get("log.retention.hours").value())
                     .containsExactly("720");
         }
+    }
+
+    @Test
+    void bringsNoSuperUserBackWhoWasRemovedInDualWrite() throws Exception {
+        String users = cluster.properties(1).getOrDefault("super.users", "");
+        Map<String, Object> former = cluster.principal("former");
+        List.of(1, 2)
+                .forEach(broker -> cluster.configure(broker, Map.of("super.users", users + ";User:former"), Set.of()));
+        Map<String, String> editsOfCopies = new HashMap<>();
+        var hosts = (BrokerLifecycle) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BrokerLifecycle.class}, (self, method, arguments) -> {
+                    Object result = method.invoke(nodes, arguments);
+                    if (method.getName().equals("restoreSettings")) {
+                        cluster.configure((int) arguments[1], editsOfCopies, Set.of());
+                    }
+                    return result;
+                });
+        ZooKeeperMigration migration = new TestClusterMigration(cluster, hosts, 1)
+                .using(Upgrades.of(quorate, hosts, new MemoryUpgradeJournal()).canarySoak(Duration.ZERO));
+        MigrationPlan plan = migration.plan();
+        migration.start(plan).await(LIMIT).requireSuccess();
+        List.of(1, 2).forEach(broker -> cluster.configure(broker, Map.of("super.users", users), Set.of()));
+
+        assertThat(migration.rollBack(plan).await(LIMIT).describe())
+                .contains("BLOCKED", "an edit of super.users,", "both saved configurations");
+        editsOfCopies.put("super.users", users);
+        MigrationRequest.Builder overridden = MigrationRequest.to(plan.request().controllers())
+                .listener(plan.request().listener(), plan.request().protocol())
+                .policy(plan.request().policy())
+                .override(PreflightCheck.NEXT_START, "the copies have the edit");
+        plan.request().controllerSettings().forEach(overridden::controllerSetting);
+        plan.request().brokerSettings().forEach(overridden::brokerSetting);
+        plan.request().overrides().forEach(overridden::override);
+        migration
+                .rollBack(MigrationPlan.of(migration.plan().survey(), overridden.build()))
+                .await(LIMIT)
+                .requireSuccess();
+
+        try (Admin removed = Admin.create(former)) {
+            assertThat(removed.listTopics().names().get()).isEmpty();
+        }
+        assertEveryPartitionTakesWrites();
     }
 
     @Test

@@ -133,6 +133,11 @@ final class MigrationUpdate implements NodeUpdate {
         return ConfigChange.of(set, Set.of());
     }
 
+    @Override
+    public String savedCopy(RunContext context, int nodeId) {
+        return savedBefore(context, Roll.Purpose.MIGRATION_MODE);
+    }
+
     /** The name of the config that is saved before a roll. Nodes hold files with these names. */
     private static String savedBefore(RunContext context, Roll.Purpose roll) {
         String name =

@@ -65,7 +65,7 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                 storage);
     }
 
-    private static ClusterState state(RunContext context) {
+    static ClusterState state(RunContext context) {
         return new RequiredReads(context).read("the topics", () -> {
             ClusterState seen = context.gateway().observeAll();
             return Observed.of(

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Everything that the parts of a run share. */
@@ -81,13 +82,14 @@ public record RunContext(
 
     /** What a node would start with; empty if unknown. A lasting failure, such as a missing line in sudoers, only warns. */
     public Optional<NextStart> nextStart(int node) {
+        return nextStart(node, PendingEdits.KEYS);
+    }
+
+    public Optional<NextStart> nextStart(int node, Set<String> keys) {
         Observed<NextStart> next = signals.poller(
                         (polls, elapsed) -> settings.polling().longest())
                 .maxPolls(READ_ATTEMPTS)
-                .until(
-                        "the next start of a node",
-                        () -> lifecycle.nextStart(node, PendingEdits.KEYS),
-                        read -> !hasFailed(read))
+                .until("the next start of a node", () -> lifecycle.nextStart(node, keys), read -> !hasFailed(read))
                 .last();
         String warning = "Not verified what node " + node + " starts with: could not read ";
         if (hasFailed(next) && tracker.warnings().stream().noneMatch(earlier -> earlier.startsWith(warning))) {

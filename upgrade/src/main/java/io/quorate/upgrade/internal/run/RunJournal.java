@@ -79,6 +79,7 @@ public final class RunJournal {
     private final Map<String, Map<String, String>> earlierIntents = new HashMap<>();
     private final Map<String, Map<String, String>> results = new HashMap<>();
     private final Set<String> approvals = new HashSet<>();
+    private final Map<String, String> overrides = new HashMap<>();
     private final Set<Integer> interrupted = new TreeSet<>();
     private Map<String, String> ended = Map.of();
     private Optional<Mode> mode = Optional.empty();
@@ -106,6 +107,7 @@ public final class RunJournal {
                 intents.clear();
                 results.clear();
                 approvals.clear();
+                overrides.clear();
                 interrupted.clear();
                 ended = Map.of();
                 mode = Optional.empty();
@@ -137,7 +139,8 @@ public final class RunJournal {
                 outcome = Optional.of(Outcome.valueOf(record.value("outcome")));
                 ended = record.values();
             }
-            case OVERRIDE, GATE -> {}
+            case OVERRIDE -> overrides.put(record.value("check"), record.value("reason"));
+            case GATE -> {}
         }
     }
 
@@ -312,6 +315,10 @@ public final class RunJournal {
         Map<String, String> values = new TreeMap<>(more);
         values.put("mode", next.name());
         write(Kind.PHASE, values);
+    }
+
+    public synchronized boolean beganWithOverride(String check, String reason) {
+        return reason.equals(overrides.get(check));
     }
 
     public void override(String check, String reason) {

@@ -142,6 +142,17 @@ public final class PendingEdits {
         return directories(start, List.of("log.dirs", "log.dir"));
     }
 
+    /** Whether a log dir that a broker reports, always by its absolute path, is one of those in a configuration. */
+    public static boolean isAmong(String reported, List<String> configured) {
+        return configured.stream()
+                .map(PendingEdits::path)
+                .anyMatch(one -> path(reported).equals(one) || (!one.startsWith("/") && reported.endsWith("/" + one)));
+    }
+
+    private static String path(String text) {
+        return text.strip().replace('\\', '/').replaceAll("/+", "/").replaceAll("^\\./|/$", "");
+    }
+
     /** The directory of the metadata log; empty if it is unreadable. */
     public static Optional<String> metadataDir(NextStart start) {
         return directories(start, List.of(METADATA_DIR, "log.dirs", "log.dir")).stream()

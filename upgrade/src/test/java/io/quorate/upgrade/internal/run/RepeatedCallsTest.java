@@ -15,7 +15,7 @@ class RepeatedCallsTest {
             observe observeReplicas observeBrokers observeVisibility observeAll observeSurvey staticSettings
             overriddenSettings brokerSettings ignoredDefaults oldestRecords bytesBehind logSizes futureReplicas answers
             loginFailure refusesNewLogin denial certificate highWatermarks highWatermarksWithin leaderEpochs versions
-            finalizedFeatures minIsrDefaults groups brokersNotFollowing metricsSubscriptions
+            finalizedFeatures minIsrDefaults groups brokersNotFollowing metricsSubscriptions acceptsNewLogin
             """;
 
     private static final String REPEATED_WRITES =

@@ -125,6 +125,7 @@ final class KubernetesProof {
         ClusterTopologyBuilder topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(OLD.toString())
                 .property("log.retention.hours", "720")
+                .property("super.users", "User:admin;User:former")
                 .property("offsets.topic.num.partitions", "3")
                 .property("transaction.state.log.num.partitions", "3");
         NODES.forEach(id -> topology.node(TopologyNode.combined(id)
@@ -195,17 +196,7 @@ final class KubernetesProof {
             assertThat(templates()).isEqualTo(before);
 
             admin.deleteTopics(List.of("small")).all().get();
-            // That run is abandoned with its journal, so its claim on the StatefulSets is removed by hand.
-            kubernetes
-                    .apps()
-                    .statefulSets()
-                    .inNamespace(NAMESPACE)
-                    .resources()
-                    .forEach(set -> set.edit(found -> found.edit()
-                            .editMetadata()
-                            .removeFromAnnotations(KubernetesLifecycle.OWNER)
-                            .endMetadata()
-                            .build()));
+            forgetTheLastRun();
             RollingUpgradeCoordinator coordinator = coordinator(new MemoryUpgradeJournal());
             UpgradePlan plan = plan(UpgradeRequest.to(NEW).change(ConfigChange.setting("num.io.threads", "5")));
             System.out.println(plan.describe());
@@ -236,6 +227,38 @@ final class KubernetesProof {
             System.out.println(report.describe());
             report.throwIfNotClean();
         }
+        aRollbackBringsNoSuperUserBack();
+    }
+
+    /** Brokers do not report super.users, so its rollback restores the whole file. */
+    private void aRollbackBringsNoSuperUserBack() {
+        forgetTheLastRun();
+        RollingUpgradeCoordinator coordinator = coordinator(new MemoryUpgradeJournal());
+        UpgradeRequest.Builder request = UpgradeRequest.restart().onlyNodes(Set.of(1));
+        UpgradePlan plan = plan(request.change(ConfigChange.setting("super.users", "User:admin;User:former;User:new")));
+        assertThat(end(coordinator.start(plan), Outcome.FINISHED)).doesNotContain("Not verified what");
+        replaceInFiles(";User:former;User:new", ";User:new");
+
+        assertThat(end(coordinator.rollBack(plan), Outcome.BLOCKED)).contains("an edit of super.users");
+        assertThat(coordinator.abandon("the ConfigMap was edited")).isPresent();
+        coordinator
+                .start(plan(request.change(ConfigChange.setting("super.users", "User:admin"))))
+                .await(PATIENCE)
+                .requireSuccess();
+    }
+
+    /** That run is abandoned with its journal, so its claim on the StatefulSets is removed by hand. */
+    private void forgetTheLastRun() {
+        kubernetes
+                .apps()
+                .statefulSets()
+                .inNamespace(NAMESPACE)
+                .resources()
+                .forEach(set -> set.edit(found -> found.edit()
+                        .editMetadata()
+                        .removeFromAnnotations(KubernetesLifecycle.OWNER)
+                        .endMetadata()
+                        .build()));
     }
 
     private void aRetentionThatLeftTheConfigMapStopsARestart(Map<String, Object> client) throws Exception {

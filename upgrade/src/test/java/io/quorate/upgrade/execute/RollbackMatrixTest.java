@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.LogDir;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.SwapOrder;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.RestartPolicy;
+import io.quorate.upgrade.plan.SafetyLevel;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The part of {@link RollMatrixTest} in which a rollback meets what the owner has done since the run. Each refusal has both ways on. */
+@Tag("sweep")
+class RollbackMatrixTest {
+    private static final String HOURS = "log.retention.hours";
+    private static final String PASSWORD = "ssl.key.password";
+    private static final String USERS = "super.users";
+    private static final String OPEN = "allow.everyone.if.no.acl.found";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Map<String, String> BEFORE =
+            Map.of(HOURS, "168", PASSWORD, "old", USERS, "User:a;User:b", OPEN, "true", "log.dirs", "data");
+
+    enum Kind {
+        PASSWORD,
+        SHARED_PASSWORD,
+        PASSWORD_AND_USERS,
+        RETENTION,
+        DISK,
+        MIGRATION
+    }
+
+    enum Condition {
+        NONE,
+        TEMPLATE,
+        CLOSED,
+        SUPER_USER_REMOVED,
+        AUTHORIZER_ADDED,
+        LONGER,
+        LONGER_IN_TEMPLATE,
+        LONGER_IN_TEMPLATE_WITH_NEW_RECORDS,
+        ONLY_COPY_ON_DISK,
+        REPLICA_ON_DISK
+    }
+
+    private final SimulatedMigration migration = new SimulatedMigration();
+    private Simulation simulation = Simulation.small();
+
+    static Stream<Arguments> cells() {
+        return Stream.of(Kind.values()).flatMap(kind -> Stream.of(Condition.values())
+                .filter(condition -> kind == Kind.DISK || !condition.name().endsWith("DISK"))
+                .flatMap(condition -> Stream.of(false, true)
+                        .limit(refusal(kind, condition).isPresent() ? 2 : 1)
+                        .map(overrides -> Arguments.of(kind, condition, overrides))));
+    }
+
+    private static Optional<PreflightCheck> refusal(Kind kind, Condition condition) {
+        boolean restoresFile = kind != Kind.RETENTION && kind != Kind.DISK;
+        return switch (condition) {
+            case CLOSED, SUPER_USER_REMOVED, AUTHORIZER_ADDED ->
+                Optional.of(PreflightCheck.NEXT_START).filter(any -> restoresFile);
+            case LONGER -> Optional.of(PreflightCheck.DATA_LOSS).filter(any -> kind == Kind.RETENTION);
+            case LONGER_IN_TEMPLATE -> Optional.of(PreflightCheck.DATA_LOSS).filter(any -> kind != Kind.DISK);
+            case ONLY_COPY_ON_DISK -> Optional.of(PreflightCheck.DATA_LOSS);
+            case NONE, TEMPLATE, LONGER_IN_TEMPLATE_WITH_NEW_RECORDS, REPLICA_ON_DISK -> Optional.empty();
+        };
+    }
+
+    @ParameterizedTest
+    @MethodSource("cells")
+    void onlyAHarmfulRollbackIsRefused(Kind kind, Condition condition, boolean overrides) {
+        if (kind == Kind.MIGRATION) {
+            simulation = migration.simulation;
+        } else if (kind == Kind.SHARED_PASSWORD) {
+            simulation = simulation.with(SwapOrder.INSTALL_STOP_START);
+            simulation.lifecycle().sharesSettings = true;
+        }
+        simulation.lifecycle().hasTemplates = condition.name().contains("TEMPLATE");
+        runWith(BEFORE);
+        Function<Mode, UpgradeResult> call = plan(kind, Map.of());
+        call.apply(Mode.ROLL).requireSuccess();
+        Map<String, String> edits = impose(condition);
+        List<String> processes = brokers().map(SimulatedNode::startId).toList();
+
+        UpgradeResult result = call.apply(Mode.ROLL_BACK);
+
+        PreflightCheck check = refusal(kind, condition).orElse(null);
+        if (check != null) {
+            assertThat(result.describe())
+                    .contains(
+                            "BLOCKED",
+                            "PreflightCheck." + check.name(),
+                            kind == Kind.MIGRATION ? "both saved" : "abandon");
+            assertThat(call.apply(Mode.ROLL_BACK).reasons()).isEqualTo(result.reasons());
+            assertThat(brokers().map(SimulatedNode::startId)).containsExactlyElementsOf(processes);
+            simulation.cluster().losses.areExpected = overrides;
+            result = overrides ? plan(kind, Map.of(check, "agreed")).apply(Mode.ROLL_BACK) : keep(edits, kind, check);
+        }
+        result.requireSuccess();
+        assertThat(brokers()).allSatisfy(node -> {
+            assertThat(node.running).isTrue();
+            assertThat(node.loaded).containsEntry(PASSWORD, "old");
+            if (!overrides && condition != Condition.LONGER_IN_TEMPLATE_WITH_NEW_RECORDS) {
+                assertThat(node.loaded).containsAllEntriesOf(edits);
+            }
+        });
+    }
+
+    @Test
+    void recordsThatAgedUnderTheRunsOwnValueHoldUpNoRollback() {
+        runWith(BEFORE);
+        Function<Mode, UpgradeResult> call = plan(Kind.RETENTION, Map.of());
+        call.apply(Mode.ROLL).requireSuccess();
+        age(190);
+        simulation.cluster().losses.areExpected = true;
+
+        assertThat(call.apply(Mode.ROLL_BACK).isSuccess()).isTrue();
+    }
+
+    @Test
+    void consentToTheRunsOwnLossDoesNotCoverItsRollback() {
+        runWith(Map.of(HOURS, "300"));
+        age(250);
+        simulation.cluster().losses.areExpected = true;
+        Function<Mode, UpgradeResult> call = plan(Kind.RETENTION, Map.of(PreflightCheck.DATA_LOSS, "archived"));
+        call.apply(Mode.ROLL).requireSuccess();
+        runWith(Map.of(HOURS, "720"));
+        age(500);
+
+        assertThat(call.apply(Mode.ROLL_BACK).describe()).contains("BLOCKED", "a new reason");
+        plan(Kind.RETENTION, Map.of(PreflightCheck.DATA_LOSS, "archived again"))
+                .apply(Mode.ROLL_BACK)
+                .requireSuccess();
+    }
+
+    private UpgradeResult keep(Map<String, String> edits, Kind kind, PreflightCheck check) {
+        if (kind == Kind.MIGRATION) {
+            simulation.lifecycle().editSavedCopies(edits);
+            return plan(kind, Map.of(check, "the copies have the edit")).apply(Mode.ROLL_BACK);
+        }
+        assertThat(simulation.coordinator().build().abandon("edited since")).isPresent();
+        return simulation.start(restart(Map.of(PASSWORD, "old"), Map.of()));
+    }
+
+    private Map<String, String> impose(Condition condition) {
+        age(condition == Condition.LONGER || condition == Condition.LONGER_IN_TEMPLATE ? 250 : 1);
+        if (condition.name().endsWith("DISK")) {
+            Map<Integer, List<LogDir>> dirs = new HashMap<>();
+            for (int node = 1; node <= 3; node++) {
+                simulation
+                        .cluster()
+                        .partitions
+                        .add(new SimulatedPartition(
+                                "new" + node,
+                                condition == Condition.REPLICA_ON_DISK ? List.of(1, 2, 3) : List.of(node)));
+                dirs.put(
+                        node,
+                        List.of(new LogDir(
+                                "/kafka/second",
+                                Optional.empty(),
+                                Optional.empty(),
+                                Map.of(new TopicPartition("new" + node, 0), 100L))));
+            }
+            simulation.cluster().details = state -> state.logDirs(Observed.present(dirs));
+        }
+        Map<String, String> edits =
+                switch (condition) {
+                    case CLOSED -> Map.of(OPEN, "false");
+                    case SUPER_USER_REMOVED -> Map.of(USERS, "User:a");
+                    case AUTHORIZER_ADDED -> Map.of("authorizer.class.name", "a.Authorizer");
+                    case LONGER, LONGER_IN_TEMPLATE, LONGER_IN_TEMPLATE_WITH_NEW_RECORDS -> Map.of(HOURS, "720");
+                    case NONE, TEMPLATE, ONLY_COPY_ON_DISK, REPLICA_ON_DISK -> Map.of();
+                };
+        runWith(edits);
+        return edits;
+    }
+
+    private Function<Mode, UpgradeResult> plan(Kind kind, Map<PreflightCheck, String> overrides) {
+        if (kind == Kind.MIGRATION) {
+            MigrationRequest.Builder request =
+                    migration.request().controllerSetting(USERS, "User:a").controllerSetting(OPEN, "true");
+            overrides.forEach(request::override);
+            MigrationPlan plan = migration.plan(request);
+            return mode -> ZooKeeperMigration.begin(simulation.coordinator().build(), plan, mode, migration.access())
+                    .await(PATIENCE);
+        }
+        UpgradePlan plan = restart(
+                switch (kind) {
+                    case RETENTION -> Map.of(HOURS, "200");
+                    case DISK -> Map.of("log.dirs", "data,second");
+                    case PASSWORD_AND_USERS -> Map.of(PASSWORD, "new", USERS, "User:a;User:b;User:c");
+                    default -> Map.of(PASSWORD, "new");
+                },
+                overrides);
+        return mode -> mode == Mode.ROLL ? simulation.start(plan) : simulation.rollBack(plan);
+    }
+
+    private UpgradePlan restart(Map<String, String> settings, Map<PreflightCheck, String> overrides) {
+        UpgradeRequest.Builder request = Simulation.careless(UpgradeRequest.restart())
+                .change(ConfigChange.of(settings, Set.of()))
+                .policy(new RestartPolicy(SafetyLevel.NONE, 0, RestartPolicy.QuorumRule.MAJORITY, Set.of()));
+        overrides.forEach(request::override);
+        Map<Integer, Map<String, List<ConfigValue>>> reported = new HashMap<>();
+        simulation
+                .cluster()
+                .brokerSettings()
+                .orElseThrow()
+                .forEach((node, broker) -> reported.put(node, broker.values()));
+        return UpgradePlanner.targeting(request.build())
+                .plan(simulation.survey().toBuilder()
+                        .brokerSettings(reported)
+                        .oldestRecords(Observed.present(simulation.cluster().oldestRecords))
+                        .build());
+    }
+
+    private void age(int hours) {
+        simulation.cluster().oldestRecords.put("t0", simulation.cluster().now().minus(Duration.ofHours(hours)));
+    }
+
+    private void runWith(Map<String, String> values) {
+        brokers().forEach(node -> List.of(node.files, node.loaded).forEach(file -> file.putAll(values)));
+    }
+
+    private Stream<SimulatedNode> brokers() {
+        return simulation.cluster().nodes.values().stream().filter(node -> node.role.isBroker());
+    }
+}
