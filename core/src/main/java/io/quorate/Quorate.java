@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (Quorate quorate = Quorate.connect("kafka-1:9092")) {
  *     System.out.println(quorate.health().describe());   // is it healthy, and if not, what to do
- *     quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets, access rules
+ *     // Topics, offsets and access rules. The name is dated, so that an empty backup replaces no good one.
+ *     quorate.backup().writeTo(Path.of("cluster-" + System.currentTimeMillis() + ".json"));
  *     quorate.topics().require(policies, Mode.CREATE_MISSING, Duration.ofMinutes(1));
  * }
  * }</pre>

@@ -21,7 +21,8 @@ final class NodeRules {
                         new Text(
                                 "The controller quorum has no leader, or is unreachable",
                                 "No topics can be created, replicas moved or leaders elected, and other metrics"
-                                        + " may be stale. Start controllers until a majority is running.")),
+                                        + " may be stale. If most controllers have lost their disks, restart no node, and see docs/on-call.md."
+                                        + " Otherwise start controllers until a majority is running.")),
                 AlertRule.warning(
                         "KafkaQuorumVoterLagging",
                         "sum without (state) (" + in.series("kafka_quorum_voters", "state!=\"caught_up\"") + ") > 0",

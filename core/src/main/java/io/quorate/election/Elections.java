@@ -125,6 +125,9 @@ public final class Elections {
      *       cannot detect whether earlier configs or {@code deleteRecords} have shortened a log.
      * </ol>
      *
+     * <p>The plan leaves a partition out if the chosen log is empty while another is not, unless producer state shows that it is ahead.
+     * Name its leader with {@link #planUnclean(Map)}.
+     *
      * @param partitions the partitions. A partition that has a leader is skipped. An empty set results in an empty plan
      * @return the plan
      */

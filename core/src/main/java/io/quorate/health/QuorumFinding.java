@@ -61,8 +61,8 @@ public sealed interface QuorumFinding extends HealthFinding {
                     FailedLogins.caused(gap) ? FailedLogins.ADVICE : "Grant the principal DESCRIBE on the cluster.";
                 case NOT_ASKED -> "Include Section.QUORUM in the observation.";
                 default ->
-                    "Start controllers until a majority is running; check their logs and the network between brokers"
-                            + " and controllers. " + LostBroker.NO_MAJORITY;
+                    LostBroker.NO_MAJORITY
+                            + " is running; check their logs and the network between brokers and controllers.";
             };
         }
     }
@@ -107,8 +107,8 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Start controllers until a majority (" + (voters.size() / 2 + 1)
-                    + ") is running; the election then takes a few seconds. " + LostBroker.NO_MAJORITY;
+            return LostBroker.NO_MAJORITY + " (" + (voters.size() / 2 + 1)
+                    + ") is running; the election then takes a few seconds.";
         }
     }
 

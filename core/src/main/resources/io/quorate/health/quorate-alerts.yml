@@ -48,7 +48,7 @@ groups:
       severity: critical
     annotations:
       summary: "The controller quorum has no leader, or is unreachable"
-      action: "No topics can be created, replicas moved or leaders elected, and other metrics may be stale. Start controllers until a majority is running."
+      action: "No topics can be created, replicas moved or leaders elected, and other metrics may be stale. If most controllers have lost their disks, restart no node, and see docs/on-call.md. Otherwise start controllers until a majority is running."
   - alert: KafkaQuorumVoterLagging
     expr: "sum without (state) (kafka_quorum_voters{state!=\"caught_up\"}) > 0"
     for: "2m"

@@ -113,6 +113,19 @@ class MetadataQuorumTest {
                 .hasToString("[ControllerEndpoint[listener=CONTROLLER, endpoint=" + "localhost:9093]]");
     }
 
+    @ParameterizedTest
+    @CsvSource({"600, 103, true", "600, 130, false", "1, 130, false", "0, 5000, true"})
+    void aTimeThatIsAheadOfTheLeadersLeavesOnlyTheOffset(int secondsAhead, long highWatermark, boolean isCaughtUp) {
+        QuorumReplica voter = replica(2, 20, Duration.ofSeconds(-secondsAhead));
+        MetadataQuorum quorum = new MetadataQuorum(
+                new MetadataQuorum.Leadership(1, 7, highWatermark),
+                List.of(replica(1, 10, Duration.ZERO), voter),
+                List.of(),
+                Map.of());
+
+        assertThat(quorum.isCaughtUp(voter, FIVE)).isEqualTo(isCaughtUp);
+    }
+
     @Test
     void aControllerWithANewDiskIsAnObserverBesideTheVoterThatItWas() {
         QuorumReplica old = replica(2, 20, Duration.ofMinutes(1));

@@ -194,12 +194,22 @@ class UncleanPlanningTest {
     }
 
     @Test
-    void thePlanShowsTheSizesAndWarnsOfAnEmptyLog() {
+    void anEmptyLogLeadsOnlyIfItIsNamedOrAhead() {
         ClusterState state = state(OFFLINE, Map.of(2, 0L, 3, 900L)).toBuilder()
                 .topicConfigs(Observed.unavailable(DENIED))
                 .build();
 
-        assertThat(plan(planning(state), ORDERS).describe())
+        UncleanPlanning purged = new UncleanPlanning(
+                state,
+                Map.of(),
+                Map.of(
+                        ORDERS,
+                        Observed.present(
+                                Map.of(2, List.of(producer(7, 0, 299, 2)), 3, List.of(producer(7, 0, 99, 1))))));
+
+        assertThat(leftOut(planning(state))).contains("broker 2 is empty", "planUnclean(Map)");
+        assertThat(plan(purged, ORDERS).choices()).map(Choice::leader).containsExactly(2);
+        assertThat(plan(named(state, 2), ORDERS).describe())
                 .contains("Elect broker 2", "broker 2 has 0 B", "broker 3 has 900 B", "the chosen log is empty");
         assertThat(plan(named(state, 3), ORDERS).describe()).doesNotContain("Warning");
         assertThat(plan(planning(state(OFFLINE, Map.of(2, 0L, 3, 0L))), ORDERS).describe())

@@ -140,8 +140,9 @@ final class JavadocSamples {
         // ClusterTopology end
 
         // ClusterBackup begin
-        quorate.backup().writeTo(Path.of("cluster.json"));
-        ClusterBackup saved = ClusterBackup.readFrom(Path.of("cluster.json"));
+        Path file = Path.of("cluster-" + System.currentTimeMillis() + ".json");
+        quorate.backup().writeTo(file);
+        ClusterBackup saved = ClusterBackup.readFrom(file);
         // ClusterBackup end
         System.out.println(saved);
 

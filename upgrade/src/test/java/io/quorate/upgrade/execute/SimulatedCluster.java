@@ -312,8 +312,8 @@ final class SimulatedCluster implements PartialGateway, Time {
         keys.forEach(
                 key -> found.put(key, Optional.ofNullable(node(brokerId).loaded.get(key))));
         found.entrySet()
-                .removeIf(entry ->
-                        entry.getKey().endsWith("password") && entry.getValue().isPresent());
+                .removeIf(entry -> entry.getKey().matches(".*password|plugin.mode|super.users|allow.everyone.*")
+                        && entry.getValue().isPresent());
         return found;
     }
 
