@@ -478,6 +478,7 @@
               <manifestEntries>
                 <Automatic-Module-Name>${quorate.module.name}</Automatic-Module-Name>
                 <Multi-Release>true</Multi-Release>
+                <Quorate-Commit>${buildNumber}</Quorate-Commit>
               </manifestEntries>
             </archive>
           </configuration>
@@ -542,6 +543,25 @@
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <!-- The changelog warns by commit, so each jar names its own. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>buildnumber-maven-plugin</artifactId>
+        <version>3.3.1</version>
+        <configuration>
+          <!-- Only selects Git; nothing is fetched. -->
+          <urlScm>scm:git:file://.</urlScm>
+          <revisionOnScmFailure>unknown</revisionOnScmFailure>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>create</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
