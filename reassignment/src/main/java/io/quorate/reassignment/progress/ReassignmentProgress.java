@@ -21,8 +21,8 @@ import java.util.Optional;
  * @param phase the current phase
  * @param moves the number of moves in each state; states without a move are left out
  * @param copied the copied bytes and the copy rate
- * @param eta the estimated time until the last copy finishes, from the measured rates. It is empty while the rate is unknown, or while a
- *     partition is copied more slowly than producers write to it
+ * @param eta the estimated time until the last copy finishes, from the measured rates. It is empty while the rate is unknown, or while
+ *     producers write at nine tenths of a copy's rate or more. It can be twice the true time
  * @param brokers the brokers that receive or send replica data, by node id
  * @param inFlight the partitions that are being copied
  */

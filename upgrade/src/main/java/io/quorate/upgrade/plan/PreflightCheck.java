@@ -65,7 +65,8 @@ public enum PreflightCheck {
     HOSTS,
     /**
      * The restarts delete no existing records and lose no replicas, whether through requested settings, pending edits or storage that is
-     * not persistent. This check is reported only if it finds a loss. Override it to accept the loss.
+     * not persistent. This check is reported only if it finds a loss. An override accepts the losses that the plan shows. If it
+     * shows none, the override accepts losses that no plan could see.
      */
     DATA_LOSS,
     /**
@@ -77,6 +78,7 @@ public enum PreflightCheck {
      * The nodes would start with the static configuration, the release and the data that they have now. This check is reported only if
      * something differs or could not be read. It blocks the plan only if a node's next release cannot read the metadata, or cannot parse a
      * value in the node's configuration. Only the latter can be overridden. A loss of records is reported under {@link #DATA_LOSS}.
+     * The override also lets a rollback undo later edits of the access settings.
      */
     NEXT_START;
 

@@ -152,7 +152,8 @@ final class PostStopCheck {
             return cause.map(text -> new Loss(
                     text,
                     "Find out which other node failed at the same time. When every node"
-                            + " is back in sync, start the same plan again or roll back."));
+                            + " is back in sync, start the same plan again"
+                            + (context.isPlainRestart() ? "." : " or roll back.")));
         }
 
         private void count(Set<String> seen) {

@@ -334,8 +334,8 @@ public final class Verifier {
         context.journal().writeBaseline(accepted);
         List<String> reasons =
                 new ArrayList<>(differences.stream().map(Difference::text).toList());
-        reasons.add(
-                "If that was intended, repeat the call: it accepts the new values and continues. Otherwise roll back.");
+        reasons.add("If that was intended, repeat the call: it accepts the new values and continues."
+                + (context.isPlainRestart() ? "" : " Otherwise roll back."));
         throw new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
