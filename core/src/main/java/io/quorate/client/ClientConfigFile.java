@@ -22,6 +22,9 @@ import java.util.Map;
  *
  * <pre>{@code
  * ClientConfigFile file = ClientConfigFile.read(Path.of("src/main/resources/application.yml"), List.of("prod"));
+ * if (file.clients().isEmpty()) {
+ *     throw new IllegalStateException("No client was recognized");
+ * }
  * for (ConfiguredClient client : file.clients()) {
  *     ClientAudit.of(client.role()).audit(client).throwIfErrors();
  * }

@@ -118,7 +118,8 @@ final class ChangeRules {
     private void addresses(TopologyNode added) {
         for (Map.Entry<Integer, FormerNode> former : before.nodes().entrySet()) {
             Optional<Endpoint> shared = Predecessor.endpoints(after, added).values().stream()
-                    .filter(former.getValue().endpoints()::containsValue)
+                    .filter(own -> former.getValue().endpoints().values().stream()
+                            .anyMatch(other -> TopologyComparison.same(own, other)))
                     .findFirst();
             isolated(added, former.getKey(), former.getValue());
             if (shared.isPresent() && !before.offline().contains(former.getKey())) {

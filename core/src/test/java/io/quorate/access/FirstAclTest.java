@@ -12,9 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FirstAclTest {
     private static final String WARNING = "may lock out all other principals";
@@ -37,6 +42,18 @@ class FirstAclTest {
                 consented.requireSameAs(asking.toJson());
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2001:db8::7, 1", "2001:db8:0:0:0:0:0:7, 0"})
+    void aHostThatMatchesNoClientIsNamedBesideIt(String host, int times) {
+        AclBinding deny = new AclBinding(
+                READ.pattern(), new AccessControlEntry("User:shop", host, AclOperation.READ, AclPermissionType.DENY));
+        String plan = plan(reports(deny, List.of(), WithoutAcls.PERHAPS_ALLOWED).get(0), CONSENT)
+                .describe();
+
+        assertThat(plan).contains(WARNING);
+        assertThat(Pattern.compile("matches no client").matcher(plan).results()).hasSize(times);
     }
 
     @Test

@@ -89,6 +89,7 @@ public final class RestoreObserver {
                 .flatMap(configs -> configs.values().keySet().stream())
                 .collect(Collectors.toCollection(HashSet::new));
         keys.addAll(ConfigRisk.contextKeys());
+        keys.add("message.timestamp.type");
         ClusterExport.Seen seen =
                 export.read(keys, backup.topics().orElse(Map.of()).keySet());
         Map<TopicPartition, List<OffsetBackup>> offsets = options.sections().contains(RestoreSection.OFFSETS)

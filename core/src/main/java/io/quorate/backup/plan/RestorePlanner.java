@@ -3,6 +3,7 @@ package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
+import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.Approval;
 import io.quorate.internal.PlannedSteps;
 import io.quorate.internal.StreamsApplications;
@@ -10,7 +11,10 @@ import io.quorate.internal.Tiering;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Plans the restore of a backup to a cluster, which is called the target. The restore proceeds in this order:
@@ -68,6 +72,7 @@ public final class RestorePlanner {
         }
         if (options.offsets() == OffsetRestore.BY_TIMESTAMP) {
             warnOfStreamsState(backup, target, steps);
+            warnOfNewTimestamps(backup, target, steps);
         }
         selection.ifPresent(any -> steps.keep("ACLs, quotas, and all that the restore does not name"));
         List<RestoreStep> decided =
@@ -92,6 +97,29 @@ public final class RestorePlanner {
                                 + Text.list(streams.changelogs(commit.group()))
                                 + ") already includes, so Kafka Streams may count them twice. Before you start it,"
                                 + " reset the group to its exact offsets (docs/backup.md#offsets-in-a-copy)");
+            }
+        }
+    }
+
+    private static void warnOfNewTimestamps(ClusterBackup backup, RestoreTarget target, Steps steps) {
+        Set<String> topics = new TreeSet<>();
+        for (RestoreStep step : steps.steps()) {
+            if (step instanceof RestoreStep.CommitOffsets commit) {
+                commit.commits().keySet().forEach(partition -> topics.add(partition.topic()));
+            }
+        }
+        for (String name : topics) {
+            ConfigSet configs = target.state().topicConfigs().orElse(Map.of()).get(name);
+            if (configs != null
+                    && configs.value("message.timestamp.type").equals(Optional.of("LogAppendTime"))
+                    && target.state()
+                            .topic(name)
+                            .filter(topic -> !IdentityRules.isSameTopic(backup, target, topic))
+                            .isPresent()) {
+                steps.warn(
+                        "topic " + name,
+                        "the copy has LogAppendTime, so its groups skip records if the original timestamps were"
+                                + " ahead of the target's clock; run the cutover check, or reset them to an earlier time");
             }
         }
     }

@@ -129,7 +129,11 @@ final class Steps {
 
     /** A consequence of a step that needs no consent of its own. */
     void warn(RestoreItem item, String warning) {
-        warnings.add(item.subject() + ": " + warning);
+        warn(item.subject(), warning);
+    }
+
+    void warn(String subject, String warning) {
+        warnings.add(subject + ": " + warning);
     }
 
     List<String> warnings() {

@@ -30,6 +30,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RestorePlannerTest {
     private static final Gap DENIED = new Gap("things", Gap.Kind.DENIED, "not you");
@@ -400,6 +402,26 @@ class RestorePlannerTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RestoreOptions.builder().sections(Set.of()))
                 .withMessageContaining("at least one");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LogAppendTime, 1", "CreateTime, 0"})
+    void warnsOnceOfACopyWithNewTimestamps(String type, int times) {
+        source.billed(6);
+        source.groups.put("audit", source.groups.values().iterator().next());
+        topic(target, List.of(List.of(1)), Map.of("message.timestamp.type", type));
+        target.billed(0);
+        target.groups.clear();
+
+        RestorePlan plan = plan(RestoreOptions.builder()
+                .only(Set.of(), Set.of("billing", "audit"))
+                .offsets(OffsetRestore.BY_TIMESTAMP)
+                .build());
+
+        assertThat(plan.writes()).hasSize(2);
+        assertThat(plan.findings())
+                .filteredOn(finding -> finding.message().contains("the copy has LogAppendTime"))
+                .hasSize(times);
     }
 
     @Test

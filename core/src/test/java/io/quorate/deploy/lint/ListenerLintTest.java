@@ -4,6 +4,8 @@ package io.quorate.deploy.lint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ListenerLintTest {
     private static final String ADVERTISED =
@@ -130,6 +132,17 @@ class ListenerLintTest {
         assertThat(advertised.saidBy(LintRule.K10)).hasSize(1);
         assertThat(advertised.with("cp-kafka:7.6.1", "cp-kafka:8.0.0").saidBy(LintRule.K10))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[::1], true", "[::], true", "[2001:db8::2], false"})
+    void anIpv6AddressMustLeadToTheBroker(String host, boolean isWrong) {
+        assertThat(EditedFile.compose()
+                        .with("CLIENT://kafka-2:9092", "CLIENT://" + host + ":9092")
+                        .saidBy(LintRule.K09)
+                        .toString()
+                        .contains("connecting to themselves"))
+                .isEqualTo(isWrong);
     }
 
     @Test

@@ -33,6 +33,9 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreatePartitionsOptions;
+import org.apache.kafka.clients.admin.CreatePartitionsResult;
+import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
@@ -312,6 +315,30 @@ class TopicReconcilerIT {
 
         assertThat(report.of("rules.single")).isNotEmpty();
         assertThat(report.of("rules.fine")).isEmpty();
+    }
+
+    @Test
+    void theLoserOfARaceToAddTheSamePartitionsSucceeds(TestCluster cluster) {
+        live.topic("race.grown", List.of(List.of(1, 2, 3)), Map.of());
+        TopicChanges planned = reconciler.plan(
+                policies(TopicPolicy.named("race.grown").partitions(4)),
+                Mode.RECONCILE,
+                new TopicConsent("race.grown", Risk.ORDERING));
+
+        try (Admin overtaken = new ForwardingAdmin(cluster.clientConfig()) {
+            @Override
+            public CreatePartitionsResult createPartitions(
+                    Map<String, NewPartitions> counts, CreatePartitionsOptions options) {
+                assertThat(cluster.admin().createPartitions(counts, options).all())
+                        .succeedsWithin(Live.LONG_ENOUGH);
+                return super.createPartitions(counts, options);
+            }
+        }) {
+            var result = TopicReconciler.using(overtaken).applyPlan(planned);
+
+            assertThat(result.describe()).contains("DONE_BY_ANOTHER");
+            assertThat(result.isSuccess()).isTrue();
+        }
     }
 
     @Test

@@ -27,8 +27,15 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,6 +94,38 @@ class ReceiverRetentionIT {
                     .toJson();
             moves.start(moves.restorePlan(allowed)).await(LIMIT).requireSuccess();
             old.assertDeleted();
+        }
+    }
+
+    @Test
+    void aSizeLimitEndangersRecordsWithoutTimestampsUntilTheyArePurged() throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                        .node(NodeSpec.combined(1))
+                        .node(NodeSpec.broker(2).withProperty("log.retention.bytes", "100000"))
+                        .start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig());
+                var producer =
+                        new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer())) {
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic(OldRecords.TOPIC, Map.of(0, List.of(1)))))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>(OldRecords.TOPIC, "x".repeat(500_000)) {
+                        @Override
+                        public Long timestamp() {
+                            return -1L;
+                        }
+                    })
+                    .get();
+            Everywhere.await(cluster.admin(), ClusterConditions.topicsExist(Set.of(OldRecords.TOPIC)));
+            Reassignments moves = Reassignments.of(quorate);
+
+            assertThat(moves.plan(MOVE).isExecutable()).isFalse();
+            cluster.admin()
+                    .deleteRecords(Map.of(new TopicPartition(OldRecords.TOPIC, 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+            assertThat(moves.plan(MOVE).isExecutable()).isTrue();
         }
     }
 

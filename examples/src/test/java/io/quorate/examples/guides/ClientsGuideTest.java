@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.examples.guides;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated
+class ClientsGuideTest {
+    @Test
+    void theAuditFailsOnAFileWhoseRoleIsUnknown(@TempDir Path directory) throws Exception {
+        Files.writeString(
+                directory.resolve("kafka.properties"), "bootstrap.servers=127.0.0.1:1\nacks=1\ngroup.id=shop\n");
+        Guide guide = Guide.of("clients");
+        String loop = guide.block("java", "ClientConfigFile.read")
+                .replace("src/main/resources/application.yml", "kafka.properties");
+
+        assertThatThrownBy(
+                        () -> assertThat(guide.run(loop, Map.of(), directory)).isEmpty())
+                .cause()
+                .hasMessageContaining("name its role");
+    }
+}
