@@ -130,7 +130,7 @@ abstract class GrowthFixture {
         workload.awaitTraffic(LONG);
     }
 
-    private QuorumInfo quorum() throws Exception {
+    QuorumInfo quorum() throws Exception {
         return admin.describeMetadataQuorum().quorumInfo().get();
     }
 
@@ -248,7 +248,7 @@ abstract class GrowthFixture {
 
     void startCluster(Executable writeFiles, Integer... brokers) throws Throwable {
         guide = Guide.of("one-to-three");
-        hosts = opened(new Hosts(directory, release, guide.blocks("sh").get(0)));
+        hosts = opened(new Hosts(directory, release, guide.block("sh", "format.sh")));
         own = new OwnFiles(hosts, guide);
         writeFiles.execute();
         Arrays.stream(brokers).forEach(hosts::start);
@@ -293,7 +293,7 @@ abstract class GrowthFixture {
         return Arrays.stream(nodes).mapToObj(hosts::address).collect(Collectors.joining(","));
     }
 
-    private <T extends AutoCloseable> T opened(T resource) {
+    <T extends AutoCloseable> T opened(T resource) {
         opened.add(resource);
         return resource;
     }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Runs "From one broker to three" as printed, under traffic and with old records, in each of its four ways. Only its addresses,
+ * Runs "From one broker to three" as printed, under traffic and with old records, by both of its routes. Only its addresses,
  * directories and the way to reach the hosts are replaced. Kafka's own clients judge the result.
  */
 @Isolated("reads what the guide prints")
@@ -263,8 +263,8 @@ class GrowthGuideIT extends GrowthFixture {
         assertNothingLost();
     }
 
-    private void makeTheQuorumDynamic() throws InterruptedException {
-        hosts.run(guide.blocks("sh").get(2).replace("kafka-1:9092", hosts.address(1)));
+    private void makeTheQuorumDynamic() throws Exception {
+        hosts.runAsClient(guide.block("sh", "kafka-features.sh"));
     }
 
     /** The new nodes are a majority of the new topology. They get the time for several elections, and must hold none. */

@@ -5,8 +5,6 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.Await;
-import io.quorate.testkit.distribution.Artifacts;
-import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.topology.TopologyNode;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -14,7 +12,6 @@ import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.version.KafkaVersion;
-import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -34,26 +31,23 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 
 /**
  * Stands in for a user's hosts: a directory for each node, in which a shell runs a guide's start line. A host knows only the files
- * that were copied to it. Kafka's scripts are not in its jars, so each is a line that runs the same main class.
+ * that were copied to it.
  */
 final class Hosts implements BrokerLifecycle, AutoCloseable {
     private final Path directory;
     private final String release;
     private final String startLine;
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
-    private final Map<Integer, Process> shells = new ConcurrentHashMap<>();
-    private final Thread cleanUp = new Thread(this::killAll);
+    private final Map<Integer, PlainNode> started = new ConcurrentHashMap<>();
     private Map<String, String> login = Map.of();
 
-    Hosts(Path directory, String release, String startLine) throws IOException {
+    Hosts(Path directory, String release, String startLine) {
         this.directory = directory;
         this.release = release;
         // These hosts have neither users nor units.
@@ -63,23 +57,10 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
                         "sudo systemctl enable --now kafka",
                         "\"$KAFKA_HOME/bin/kafka-server-start.sh\" server.properties");
         assertThat(this.startLine).doesNotContain("sudo", "systemctl");
-        script("kafka-storage.sh", "kafka.tools.StorageTool");
-        script("kafka-server-start.sh", "kafka.Kafka");
-        script("kafka-features.sh", "org.apache.kafka.tools.FeatureCommand");
-        script("kafka-dump-log.sh", "org.apache.kafka.tools.DumpLogSegments");
-        Runtime.getRuntime().addShutdownHook(cleanUp);
     }
 
-    private void script(String name, String mainClass) throws IOException {
-        Path script = Files.createDirectories(directory.resolve("kafka/bin")).resolve(name);
-        Files.writeString(script, """
-                #!/bin/sh
-                exec "$JAVA" -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=12 -XX:-UsePerfData \\
-                  -Duser.language=en -Duser.country=US -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \\
-                  -Dorg.slf4j.simpleLogger.log.org.apache.kafka.raft.internals.KRaftControlRecordStateMachine=info \\
-                  -Dlog4j2.loggerContextFactory=org.apache.logging.log4j.simple.SimpleLoggerContextFactory %s "$@"
-                """.formatted(mainClass));
-        assertThat(script.toFile().setExecutable(true)).isTrue();
+    PlainNode node(int nodeId) {
+        return started.computeIfAbsent(nodeId, id -> new PlainNode(home(id), release));
     }
 
     /** Returns a free port, below those that the system gives to clients; the same for the same arguments. */
@@ -125,18 +106,12 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
 
     /** Starts ZooKeeper as host 0, and returns its address. */
     String startZooKeeper() throws IOException {
-        script("zookeeper-server-start.sh", "org.apache.zookeeper.server.ZooKeeperServerMain");
         write(
                 0,
                 "zoo.cfg",
                 "dataDir=./data\nadmin.enableServer=false\nclientPortAddress=127.0.0.1\nclientPort="
                         + port(0, "CLIENT"));
-        shells.put(
-                0,
-                shell(
-                        "\"$KAFKA_HOME/bin/zookeeper-server-start.sh\" ./zoo.cfg",
-                        home(0),
-                        KafkaDistribution.of(release).jars()));
+        node(0).start("\"$KAFKA_HOME/bin/zookeeper-server-start.sh\" ./zoo.cfg");
         return address(0);
     }
 
@@ -152,95 +127,68 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
         properties.putAll(parse(Files.readString(home(from).resolve("server.properties"))));
         properties.putAll(change.set());
         change.unset().forEach(properties::remove);
+        write(to, "server.properties", text(properties));
+    }
+
+    private static String text(Map<?, ?> settings) throws IOException {
+        Properties properties = new Properties();
+        properties.putAll(settings);
         StringWriter text = new StringWriter();
         properties.store(text, null);
-        write(to, "server.properties", text.toString());
+        return text.toString();
     }
 
     void start(int... nodeIds) {
         for (int id : nodeIds) {
-            if (!isRunning(id)) {
-                shells.put(
-                        id,
-                        shell(startLine, home(id), KafkaDistribution.of(release).jars()));
-            }
+            node(id).start(startLine);
         }
     }
 
-    /** Runs a command line with Kafka's tools to its end. */
-    void run(String line) throws InterruptedException {
-        Process command = shell(line, directory, Artifacts.resolve("org.apache.kafka:kafka-tools:" + release));
-        try {
-            assertThat(command.waitFor(90, TimeUnit.SECONDS)).as(line).isTrue();
-            assertThat(command.exitValue()).as(() -> log(directory)).isZero();
-        } finally {
-            end(command, ProcessHandle::destroyForcibly);
+    /** Runs a command line with Kafka's tools to its end, and returns what it printed. */
+    String run(String line) throws InterruptedException {
+        try (PlainNode tools = new PlainNode(directory, release)) {
+            return tools.run(line);
         }
     }
 
-    private Process shell(String line, Path workingDirectory, List<Path> jars) {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", line)
-                .directory(workingDirectory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        workingDirectory.resolve("output.log").toFile()));
-        Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("KAFKA_") || name.equals("JAVA_TOOL_OPTIONS"));
-        environment.put("KAFKA_HOME", directory.resolve("kafka").toString());
-        environment.put(
-                "JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        environment.put("CLASSPATH", jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
-        try {
-            return builder.start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Runs a guide's command against node 1, with the login in {@code client.properties}. */
+    String runAsClient(String line) throws IOException, InterruptedException {
+        assertThat(line).contains("--bootstrap-server kafka-1:9092 ");
+        Files.writeString(directory.resolve("client.properties"), text(login));
+        return run(line.replace("kafka-1:9092", address(1)));
     }
 
     boolean isRunning(int nodeId) {
-        Process shell = shells.get(nodeId);
-        return shell != null && shell.isAlive();
+        return node(nodeId).running().isPresent();
     }
 
     void stop(int nodeId) {
-        end(Objects.requireNonNull(shells.get(nodeId)), ProcessHandle::destroy);
+        node(nodeId).stop();
     }
 
     void kill(int nodeId) {
-        end(Objects.requireNonNull(shells.get(nodeId)), ProcessHandle::destroyForcibly);
-    }
-
-    /** A shell either waits for its command, and ends with it, or has become that command. */
-    private static void end(Process shell, Consumer<ProcessHandle> signal) {
-        List<ProcessHandle> commands = shell.descendants().toList();
-        (commands.isEmpty() ? List.of(shell.toHandle()) : commands).forEach(signal);
-        var unused = shell.onExit().orTimeout(90, TimeUnit.SECONDS).join();
+        node(nodeId).kill();
     }
 
     /** Returns the end of each node's output. */
     String logs() {
-        return shells.keySet().stream()
+        return started.keySet().stream()
                 .sorted()
-                .map(id -> "\nnode " + id + ":\n" + log(home(id)))
+                .map(id -> "\nnode " + id + ":\n" + tail(node(id).output()))
                 .collect(Collectors.joining());
     }
 
-    private static String log(Path home) {
-        try {
-            String all = Files.readString(home.resolve("output.log"));
-            return all.substring(Math.max(0, all.length() - 2500));
-        } catch (IOException e) {
-            return e.toString();
-        }
+    private static String tail(String all) {
+        return all.substring(Math.max(0, all.length() - 2500));
     }
 
     @Override
     public NodeStatus status(int nodeId) {
         Optional<KafkaVersion> version = Optional.of(KafkaVersion.of(release));
-        Process shell = shells.get(nodeId);
-        return shell != null && shell.isAlive()
-                ? NodeStatus.running(nodeId, String.valueOf(shell.pid()), version)
-                : NodeStatus.stopped(nodeId, version);
+        return node(nodeId)
+                .running()
+                .map(shell -> NodeStatus.running(nodeId, String.valueOf(shell.pid()), version))
+                .orElseGet(() -> NodeStatus.stopped(nodeId, version));
     }
 
     @Override
@@ -269,14 +217,9 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
         }
     }
 
-    private void killAll() {
-        shells.keySet().forEach(this::kill);
-    }
-
     @Override
     public void close() {
-        killAll();
-        Runtime.getRuntime().removeShutdownHook(cleanUp);
+        started.values().forEach(PlainNode::close);
     }
 
     TopologyNode combined(int id) {

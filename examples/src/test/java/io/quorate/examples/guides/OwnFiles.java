@@ -47,7 +47,7 @@ record OwnFiles(Hosts hosts, Guide guide) {
     /** As in a StatefulSet, node 1 shares the edited template. */
     void editManifest(int... nodes) throws IOException {
         for (int id : nodes) {
-            String quorum = guide.blocks("properties").get(0);
+            String quorum = guide.block("properties", "bootstrap.servers");
             for (int voter = 1; voter <= 3; voter++) {
                 quorum = quorum.replace("kafka-" + voter + ":9093", controller(voter));
             }
@@ -75,7 +75,7 @@ record OwnFiles(Hosts hosts, Guide guide) {
     }
 
     private Map<String, String> replicationDefaults() throws IOException {
-        return Hosts.parse(guide.blocks("properties").get(1));
+        return Hosts.parse(guide.block("properties", "replication.factor"));
     }
 
     private Map<String, String> kraft(int id) {
@@ -103,6 +103,6 @@ record OwnFiles(Hosts hosts, Guide guide) {
     }
 
     private String format() {
-        return guide.blocks("sh").get(1).replace("$CLUSTER_ID", CLUSTER_ID);
+        return guide.block("sh", "kafka-storage.sh").replace("$CLUSTER_ID", CLUSTER_ID);
     }
 }
