@@ -6,6 +6,7 @@ import io.quorate.testkit.link.Links;
 import io.quorate.testkit.link.Traffic;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +130,7 @@ record OwnBroker(Kind kind, Hosts hosts, Links router, Path directory) {
                     hosts.port(id, "APPS"),
                     id,
                     Traffic.BROKER,
-                    new InetSocketAddress("127.0.0.1", hosts.port(id, "BOUND"))));
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), hosts.port(id, "BOUND"))));
         }
     }
 
