@@ -14,12 +14,9 @@ import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.load.ProducerSpec;
 import io.quorate.testkit.load.Workload;
-import io.quorate.topic.Risk;
-import io.quorate.topic.TopicConsent;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.ClusterTopologyBuilder;
 import io.quorate.topology.QuorumKind;
-import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,9 +25,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -71,7 +65,7 @@ class LostDisksIT {
     private Quorate quorate;
 
     @Test
-    void everyRecordSurvivesTheLossOfEachDiskThenOfTwoAndARetirement() throws Exception {
+    void everyRecordSurvivesTheLossOfEachDiskThenTwoDetachedDisksAndARetirement() throws Exception {
         try (Hosts started = new Hosts(
                 directory, KafkaDistribution.CURRENT, Guide.of("one-to-three").block("sh", "format.sh"))) {
             hosts = started;
@@ -89,7 +83,7 @@ class LostDisksIT {
                 quorate = connected;
                 found();
                 loseEachDiskUnderTraffic();
-                loseTwoDisks();
+                detachTwoDisks();
                 retireNodeOne();
             } catch (AssertionError | Exception e) {
                 throw new AssertionError(hosts.logs(), e);
@@ -138,53 +132,26 @@ class LostDisksIT {
         }
     }
 
-    /** Follows the on-call guide. The quorum's leader is among the lost nodes, and each node led a partition. */
-    private void loseTwoDisks() throws Exception {
-        quorate.elections().electPreferred().requireSuccess();
-        Await.until(() -> assertThat(partitions(Set.of("payments")))
-                .map(LostDisksIT::leader)
-                .containsExactlyInAnyOrder(1, 2, 3));
-        int third = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
-        int chosen = third % 3 + 1;
-        int survivor = chosen % 3 + 1;
+    /** The quorum's leader is one of the two. {@link LostControllersIT} covers disks that never return. */
+    private void detachTwoDisks() throws Exception {
+        int leader = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        int follower = leader % 3 + 1;
+        int survivor = follower % 3 + 1;
         hosts.kill(survivor);
-        hosts.loseDisks(chosen, third);
-
-        hosts.run(
-                "LOG_DIR='" + hosts.data(survivor) + "'\n" + Guide.of("on-call").block("sh", "quorum-state"));
-        String printed = Files.readString(directory.resolve("output.log"));
-        Matcher voter = Pattern.compile("\"voterId\":" + chosen + ",\"voterDirectoryId\":\"([^\"]+)")
-                .matcher(printed);
-        assertThat(voter.find()).as(printed).isTrue();
-        assertThat(printed).contains("\"leaderId\":" + third);
+        for (int id : List.of(follower, leader)) {
+            hosts.kill(id);
+            Files.move(hosts.data(id), hosts.home(id).resolve("detached"));
+        }
 
         // Empty disks neither found the cluster again, nor elect a node that may be behind.
-        assertNoQuorumOf(chosen, third);
-        assertNoQuorumOf(chosen, survivor);
+        assertNoQuorumOf(follower, leader);
+        assertNoQuorumOf(follower, survivor);
 
-        hosts.setDirectoryId(chosen, voter.group(1));
-        String original = Files.readString(hosts.home(chosen).resolve("server.properties"));
-        String listener = "CONTROLLER://" + controller(chosen);
-        hosts.copySettings(
-                chosen,
-                chosen,
-                ConfigChange.of(
-                        Map.of("process.roles", "controller", "listeners", listener, "advertised.listeners", listener),
-                        Set.of()));
-        hosts.start(chosen, survivor);
-        hosts.awaitBrokers(survivor);
-        Set<TopicConsent> consents = topics().stream()
-                .map(topic -> new TopicConsent(topic, Risk.DATA_LOSS))
-                .collect(Collectors.toSet());
-        quorate.elections().apply(quorate.elections().planUnclean(), consents).requireSuccess();
-        Await.until(
-                () -> assertThat(partitions(topics())).map(LostDisksIT::leader).containsOnly(survivor));
-
-        hosts.start(third);
-        hosts.awaitVoters(admin, 1, 2, 3);
-        hosts.stop(chosen);
-        hosts.write(chosen, "server.properties", original);
-        hosts.start(chosen);
+        for (int id : List.of(follower, leader)) {
+            hosts.loseDisks(id);
+            Files.move(hosts.home(id).resolve("detached"), hosts.data(id));
+        }
+        hosts.start(1, 2, 3);
         awaitWhole(1, 2, 3);
     }
 
@@ -264,10 +231,6 @@ class LostDisksIT {
         return admin.describeTopics(topics).allTopicNames().get().values().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .toList();
-    }
-
-    private static int leader(TopicPartitionInfo partition) {
-        return partition.leader() == null ? -1 : partition.leader().id();
     }
 
     /** Runs a sample, which writes the properties of node 1 and prints its format command, for each of these nodes. */
