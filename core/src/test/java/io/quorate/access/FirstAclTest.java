@@ -49,7 +49,12 @@ class FirstAclTest {
     void aHostThatMatchesNoClientIsNamedBesideIt(String host, int times) {
         AclBinding deny = new AclBinding(
                 READ.pattern(), new AccessControlEntry("User:shop", host, AclOperation.READ, AclPermissionType.DENY));
-        String plan = plan(reports(deny, List.of(), WithoutAcls.PERHAPS_ALLOWED).get(0), CONSENT)
+        AccessPolicy policy = AccessPolicy.builder()
+                .grant(AccessGrant.toUser("shop")
+                        .acl(deny.pattern(), deny.entry())
+                        .build())
+                .build();
+        String plan = plan(policy.validate(Seen.state(List.of(), List.of(), WithoutAcls.PERHAPS_ALLOWED)), CONSENT)
                 .describe();
 
         assertThat(plan).contains(WARNING);

@@ -186,11 +186,7 @@ final class LostControllerSteps {
         StringBuilder script =
                 new StringBuilder("cd '" + hosts.home(id) + "' || exit\nLOG_DIR='" + hosts.data(id) + "'\n");
         variables.forEach((name, value) -> script.append(name + "='" + value + "'\n"));
-        if (layout.release().startsWith("3.")) {
-            // Our stand-in for this script names the class of Kafka 4.
-            script.append(
-                    "sed -i.old s/org.apache.kafka.tools.Dump/kafka.tools.Dump/ \"$KAFKA_HOME/bin/kafka-dump-log.sh\"\n");
-        }
+
         return hosts.run(script + command);
     }
 

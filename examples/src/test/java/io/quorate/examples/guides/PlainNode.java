@@ -29,7 +29,6 @@ public final class PlainNode implements AutoCloseable {
             "kafka-storage.sh", "kafka.tools.StorageTool",
             "kafka-server-start.sh", "kafka.Kafka",
             "kafka-features.sh", "org.apache.kafka.tools.FeatureCommand",
-            "kafka-dump-log.sh", "org.apache.kafka.tools.DumpLogSegments",
             "zookeeper-server-start.sh", "org.apache.zookeeper.server.ZooKeeperServerMain");
 
     private final Path home;
@@ -111,6 +110,9 @@ public final class PlainNode implements AutoCloseable {
                 script(script.getKey(), script.getValue());
             }
             script("kafka-configs.sh", configCommand(jars));
+            script(
+                    "kafka-dump-log.sh",
+                    (release.startsWith("3.") ? "" : "org.apache.") + "kafka.tools.DumpLogSegments");
             return builder.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
