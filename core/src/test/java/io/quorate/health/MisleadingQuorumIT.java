@@ -74,6 +74,8 @@ class MisleadingQuorumIT {
                         .node(NodeSpec.controller(2))
                         .node(NodeSpec.controller(3))
                         .property("controller.quorum.fetch.timeout.ms", "10000")
+                        // A batch that lingers during the step would wait for the clock to return.
+                        .property("controller.quorum.append.linger.ms", "0")
                         .start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             int leader = quorum(cluster).leaderId();
