@@ -147,7 +147,7 @@ final class FaultyCalls {
             throw constructor.newInstance("Could not claim: " + gap().cause(), List.of(), Optional.of(gap()));
         }
         return switch (call) {
-            case "answers" -> false;
+            case "answers", "acceptsNewLogin" -> false;
             case "loginFailure" -> Optional.of(gap().cause()).filter(any -> isLogin);
             case "denial", "logSizes" -> Optional.empty();
             case "versions" -> Map.of();
