@@ -121,7 +121,7 @@ public final class BrokerKeys {
     }
 
     /**
-     * Returns the config providers that a node loads: those that are listed and have a class.
+     * Returns the config providers that a node loads: those that are listed and have a class. Kafka does not trim the names in the list.
      *
      * @param keys the keys in its file
      * @param listed the value of {@code config.providers}, which brokers hide before Kafka 4.2
@@ -131,7 +131,7 @@ public final class BrokerKeys {
                 .flatMap(key -> PROVIDER_CLASS.matcher(key).results())
                 .map(found -> found.group(1))
                 .filter(name -> listed.map(all ->
-                                List.of(all.strip().split("\\s*,\\s*", -1)).contains(name))
+                                List.of(all.stripLeading().split(",", -1)).contains(name))
                         .orElse(keys.contains(PROVIDERS)))
                 .sorted()
                 .toList();

@@ -301,6 +301,21 @@ class QuorumGrowthTest {
     }
 
     @Test
+    void votersThatShareAnAddressAlreadyAreNamed() {
+        MetadataQuorum all = quorum(List.of(1, 2, 3), List.of());
+        ClusterState copied = withQuorum(
+                cluster(1, 2, 3),
+                new MetadataQuorum(all.leadership(), all.voters(), List.of(), Map.of(1, at(1), 2, at(1), 3, at(3))));
+
+        assertThat(DurabilityPlanner.targeting(POLICY).plan(copied).describe())
+                .contains("Voters [1, 2] share an address");
+        assertThat(DurabilityPlanner.targeting(POLICY)
+                        .plan(advertising(copied, 2, "host2"))
+                        .describe())
+                .doesNotContain("share an address");
+    }
+
+    @Test
     void plansNothingWhereTheQuorumOrTheFeaturesWereNotSeen() {
         ClusterState seen = cluster(1, 2, 3);
         ClusterState blank = ClusterState.builder("cluster", NOW).build();

@@ -526,12 +526,13 @@ class SettingRisksTest {
 
             assertThat(List.of(
                             setting("config.providers", "secrets"),
+                            setting("config.providers", "secrets, own"),
                             UpgradeRequest.restart().change(ConfigChange.of(Map.of(), Set.of("config.providers")))))
                     .allSatisfy(request -> assertThat(plan(request).describe())
                             .contains("configs FAILED", "would lose the config provider own"));
             assertThat(List.of(
                             UpgradeRequest.restart(),
-                            setting("config.providers", "secrets, own"),
+                            setting("config.providers", "secrets,own"),
                             setting("ssl.key.password", "${own:/secrets:key}"),
                             UpgradeRequest.restart()
                                     .change(ConfigChange.of(
