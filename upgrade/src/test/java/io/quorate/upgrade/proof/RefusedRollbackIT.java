@@ -37,6 +37,7 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,11 +52,17 @@ class RefusedRollbackIT {
 
     private static TestCluster cluster;
 
-    private final AcknowledgedRecords records = new AcknowledgedRecords(cluster);
-    private final Upgrades upgrades = Upgrades.of(
-                    Quorate.using(cluster.admin()), new TestClusterLifecycle(cluster), new MemoryUpgradeJournal())
-            .canarySoak(Duration.ZERO)
-            .gateTimeout(Duration.ofMinutes(1));
+    private AcknowledgedRecords records;
+    private Upgrades upgrades;
+
+    @BeforeEach
+    void connect() {
+        records = new AcknowledgedRecords(cluster);
+        upgrades = Upgrades.of(
+                        Quorate.using(cluster.admin()), new TestClusterLifecycle(cluster), new MemoryUpgradeJournal())
+                .canarySoak(Duration.ZERO)
+                .gateTimeout(Duration.ofMinutes(1));
+    }
 
     @BeforeAll
     static void start() {
