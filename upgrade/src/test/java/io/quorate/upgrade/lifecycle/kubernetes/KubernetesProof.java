@@ -125,7 +125,7 @@ final class KubernetesProof {
         ClusterTopologyBuilder topology = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(OLD.toString())
                 .property("log.retention.hours", "720")
-                .property("super.users", "User:admin;User:former")
+                .property("plugin.mode", "old")
                 .property("offsets.topic.num.partitions", "3")
                 .property("transaction.state.log.num.partitions", "3");
         NODES.forEach(id -> topology.node(TopologyNode.combined(id)
@@ -227,22 +227,22 @@ final class KubernetesProof {
             System.out.println(report.describe());
             report.throwIfNotClean();
         }
-        aRollbackBringsNoSuperUserBack();
+        aRollbackUndoesNoEditOfTheSuperUsers();
     }
 
-    /** Brokers do not report super.users, so its rollback restores the whole file. */
-    private void aRollbackBringsNoSuperUserBack() {
+    /** Brokers do not report a plugin's setting, so its rollback restores the whole file. */
+    private void aRollbackUndoesNoEditOfTheSuperUsers() {
         forgetTheLastRun();
         RollingUpgradeCoordinator coordinator = coordinator(new MemoryUpgradeJournal());
         UpgradeRequest.Builder request = UpgradeRequest.restart().onlyNodes(Set.of(1));
-        UpgradePlan plan = plan(request.change(ConfigChange.setting("super.users", "User:admin;User:former;User:new")));
+        UpgradePlan plan = plan(request.change(ConfigChange.setting("plugin.mode", "new")));
         assertThat(end(coordinator.start(plan), Outcome.FINISHED)).doesNotContain("Not verified what");
-        replaceInFiles(";User:former;User:new", ";User:new");
+        replaceInFiles("plugin.mode=new", "plugin.mode=new\nsuper.users=User:admin");
 
         assertThat(end(coordinator.rollBack(plan), Outcome.BLOCKED)).contains("an edit of super.users");
         assertThat(coordinator.abandon("the ConfigMap was edited")).isPresent();
         coordinator
-                .start(plan(request.change(ConfigChange.setting("super.users", "User:admin"))))
+                .start(plan(request.change(ConfigChange.setting("plugin.mode", "old"))))
                 .await(PATIENCE)
                 .requireSuccess();
     }
