@@ -93,7 +93,8 @@ class ModularApplicationIT {
             """);
 
     @Test
-    void requiresOurJarsAlone(@TempDir Path directory, TestCluster cluster) throws Exception {
+    void requiresOurJarsAlone(@TempDir Path directory) throws Exception {
+        TestCluster cluster = KAFKA.cluster();
         cluster.admin()
                 .createTopics(List.of(new NewTopic("compressed", 1, (short) 1)))
                 .all()
