@@ -155,7 +155,8 @@ class BesideAPlainAdminIT {
                 var producer = producer();
                 Faults faults = Faults.on(cluster)) {
             awaitReady(monitor);
-            faults.links(Target.node(2)).with(Peers.CLIENTS).slow(Duration.ofMillis(1500));
+            // A response takes 2.7 s, which misses the first ping. Ten in a row, as in two polls, stay below 30 s.
+            faults.links(Target.node(2)).with(Peers.CLIENTS).slow(Duration.ofMillis(1350));
             List<Future<?>> work = new ArrayList<>();
 
             everySecond(50, () -> {
