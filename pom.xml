@@ -91,6 +91,8 @@
     <argLine/>
     <!-- packages that decide, joined with ':'; a module names its own, and its unit tests must cover their branches -->
     <quorate.pure.packages>none</quorate.pure.packages>
+    <!-- the classes whose coverage is recorded; a checked package that is missing here fails its check -->
+    <quorate.pure.classes>none</quorate.pure.classes>
     <quorate.pure.branches>0.90</quorate.pure.branches>
     <!-- prepare-package in modules that have a src/main/module/module-info.java -->
     <quorate.module.phase>none</quorate.module.phase>
@@ -798,9 +800,9 @@
               <goal>prepare-agent</goal>
             </goals>
             <configuration>
-              <!-- By default the agent also instruments Kafka, Spring and the test libraries, which slows tests down. -->
+              <!-- By default the agent instruments every class, which slows tests down. -->
               <includes>
-                <include>io.quorate.*</include>
+                <include>${quorate.pure.classes}</include>
               </includes>
             </configuration>
           </execution>

@@ -16,6 +16,7 @@
     <quorate.module.name>io.quorate.upgrade</quorate.module.name>
     <quorate.module.phase>prepare-package</quorate.module.phase>
     <quorate.pure.packages>io.quorate.upgrade.plan:io.quorate.upgrade.version</quorate.pure.packages>
+    <quorate.pure.classes>io.quorate.upgrade.plan.*:io.quorate.upgrade.version.*</quorate.pure.classes>
   </properties>
 
   <dependencyManagement>
