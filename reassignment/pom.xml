@@ -17,7 +17,7 @@
     <quorate.it.order>alphabetical</quorate.it.order>
     <quorate.module.phase>prepare-package</quorate.module.phase>
     <quorate.pure.packages>io.quorate.reassignment.durability:io.quorate.reassignment.json:io.quorate.reassignment.report</quorate.pure.packages>
-    <quorate.pure.classes>io.quorate.reassignment.durability.*:io.quorate.reassignment.json.*:io.quorate.reassignment.report.*</quorate.pure.classes>
+    <quorate.pure.classes>io.quorate.reassignment.durability.*:io.quorate.reassignment.json.*:io.quorate.reassignment.report.*:io.quorate.reassignment.plan.*</quorate.pure.classes>
   </properties>
 
   <dependencies>
