@@ -155,8 +155,11 @@ class BesideAPlainAdminIT {
                 var producer = producer();
                 Faults faults = Faults.on(cluster)) {
             awaitReady(monitor);
-            // A response takes 2.7 s, which misses the first ping. Ten in a row, as in two polls, stay below 30 s.
-            faults.links(Target.node(2)).with(Peers.CLIENTS).slow(Duration.ofMillis(1350));
+            // A response takes 2.7 s. Ten in a row, as in two polls, stay below 30 s.
+            var links = faults.links(Target.node(2)).with(Peers.CLIENTS);
+            links.slow(Duration.ofMillis(1350));
+            // A new connection needs two responses, so it misses the first ping.
+            assertThat(links.reset()).isPositive();
             List<Future<?>> work = new ArrayList<>();
 
             everySecond(50, () -> {
