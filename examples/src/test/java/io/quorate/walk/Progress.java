@@ -59,7 +59,7 @@ final class Progress {
     /** The brokers that the user is told to restart, because their copies between log dirs are stalled. */
     synchronized List<Integer> brokersToRestart() {
         return World.BROKERS.stream()
-                .filter(id -> reasons.toString().contains("then restart broker " + id))
+                .filter(id -> reasons.toString().contains("on broker " + id + " are stalled"))
                 .toList();
     }
 
