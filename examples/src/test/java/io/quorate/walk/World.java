@@ -270,7 +270,13 @@ final class World implements AutoCloseable {
     /** Waits until every node has the metadata of now. */
     void awaitMetadata() throws Exception {
         if (choice.zooKeeper()) {
-            // The controller is one of them.
+            // A broker's session can still expire in the 2 s that it takes to reconnect after a freeze.
+            for (int broker : BROKERS) {
+                Await.until(() -> assertThat(BrokerMetadata.readsFromZooKeeper(cluster.node(broker)))
+                        .as("ZooKeeper session of broker %d", broker)
+                        .isTrue());
+            }
+            // The controller is one of the brokers.
             Await.until(() -> {
                 Set<String> first = BrokerMetadata.of(cluster.node(1));
                 for (int broker : BROKERS) {
