@@ -3,6 +3,8 @@ package io.quorate.deploy.lint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +144,25 @@ class ListenerLintTest {
                         .saidBy(LintRule.K09)
                         .toString()
                         .contains("connecting to themselves"))
+                .isEqualTo(isWrong);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[::1], true", "[::], true", "localhost, false"})
+    void propertiesFilesMayShareLocalhostButNoIpv6Address(String host, boolean isWrong) {
+        String settings = """
+                process.roles=broker,controller
+                node.id=%d
+                controller.quorum.voters=1@k1:9093,2@k2:9093,3@k3:9093
+                controller.listener.names=CONTROLLER
+                listeners=PLAINTEXT://:9092,CONTROLLER://:9093
+                advertised.listeners=PLAINTEXT://%s:9092
+                """;
+        List<ManifestFile> files = Stream.of(1, 2, 3)
+                .map(id -> new ManifestFile("k" + id + ".properties", settings.formatted(id, host)))
+                .toList();
+
+        assertThat(ManifestLint.lint(files).describe().contains("ERROR K09: 3 brokers advertise " + host))
                 .isEqualTo(isWrong);
     }
 
