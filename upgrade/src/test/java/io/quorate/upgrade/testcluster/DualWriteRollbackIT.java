@@ -246,7 +246,8 @@ class DualWriteRollbackIT {
         }));
         MigrationPlan plan = migration.plan();
         run.complete(migration.start(plan));
-        assertThat(run.join().await(LIMIT).outcome()).isEqualTo(Outcome.ABORTED);
+        UpgradeResult aborted = run.join().await(LIMIT);
+        assertThat(aborted.outcome()).as(aborted.describe()).isEqualTo(Outcome.ABORTED);
         assertThat(rehearsal.phaseByAdmin()).isEqualTo(MigrationPhase.COPIED);
         cluster.stop(follower());
         denyWrites();
