@@ -106,6 +106,22 @@ class ReleasedMigrationTest {
     }
 
     @Test
+    void aRestartKeepsTheAccessSettingsOfItsSavedFile() throws IOException {
+        List<UpgradeRecord> records = FileUpgradeJournal.in(
+                        ReleasedFile.of("f5de9403/upgrade-journal-access").copyTo(directory))
+                .read("c2FtcGxlcy1mNWRlOTQwMw");
+
+        assertThat(records).hasSize(19);
+        assertThat(new RunJournal(records, Time.system())
+                        .intent(
+                                RunJournal.Action.EXPECTED_SETTINGS,
+                                "access/before-5cd78d7f-b917-45f2-ac98-bb78f5036967/2")
+                        .orElseThrow())
+                .containsEntry("super.users", "User:ops;User:leaver")
+                .containsEntry("authorizer.class.name", "");
+    }
+
+    @Test
     void aFailedTakeoverIsAnUnfinishedRun() throws IOException {
         List<UpgradeRecord> records = FileUpgradeJournal.in(
                         ReleasedFile.of(TAKEOVER).copyTo(directory))

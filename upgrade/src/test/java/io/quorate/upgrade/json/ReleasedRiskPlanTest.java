@@ -40,6 +40,18 @@ class ReleasedRiskPlanTest {
     }
 
     @Test
+    void aPlanWithAPluginSettingKeepsItsFingerprint() throws IOException {
+        try (InputStream in = Files.newInputStream(
+                ReleasedFile.of("f5de9403/upgrade-plan.json").path())) {
+            UpgradePlan plan = UpgradePlanJson.read(in);
+
+            assertThat(plan.isExecutable()).isTrue();
+            assertThat(plan.fingerprint())
+                    .isEqualTo("40fd403973a7e20425c4fcb5ad2cc523475448fd4c8386189d45492c66ce49dc");
+        }
+    }
+
+    @Test
     void theSavedPlanKeepsItsTopicsAtRiskAndAcceptsItsTicket() throws IOException {
         ReleasedFile file = ReleasedFile.of("bb4c173/upgrade-plan.json");
         assertThat(file.text()).contains(". Topics: archive");
