@@ -38,8 +38,8 @@ final class PlanText {
                         : "Finalize (a separate call, once every node runs the target release):");
         plan.finalization().forEach(step -> lines.add("  " + step.describe()));
         lines.add("Point of no return: " + plan.pointOfNoReturn().description());
-        String before = plan.rollbackBeforeFinalization().describe();
-        String after = plan.rollbackAfterFinalization().describe();
+        String before = Changes.describe(plan, plan.rollbackBeforeFinalization());
+        String after = Changes.describe(plan, plan.rollbackAfterFinalization());
         lines.add(before.equals(after) ? "Rollback:" : "Rollback before finalization:");
         lines.add(before.indent(2).stripTrailing());
         if (!before.equals(after)) {

@@ -140,9 +140,9 @@ final class PlanPage {
         return section(
                         h2("Rollback"),
                         p("Before finalization"),
-                        pre(plan.rollbackBeforeFinalization().describe()),
+                        pre(Changes.describe(plan, plan.rollbackBeforeFinalization())),
                         p("After finalization"),
-                        pre(plan.rollbackAfterFinalization().describe()))
+                        pre(Changes.describe(plan, plan.rollbackAfterFinalization())))
                 .withClass("card");
     }
 

@@ -394,8 +394,8 @@ class UpgradePlannerTest {
         UpgradePlan plan = to43(combined(30), "4.3.1");
 
         assertThat(List.of(plan.describe(), UpgradePlanReport.of(plan).html())).allSatisfy(text -> assertThat(text)
-                .contains("no restarts; skips 5 nodes that already run 4.3.1")
-                .doesNotContain("A patch release", "1. canary", "Broker restarts", "waves of brokers"));
+                .contains("no restarts; skips 5 nodes that already run 4.3.1", "this plan restarts no node")
+                .doesNotContain("A patch release", "1. canary", "Broker restarts", "waves of brokers", "5 nodes in"));
     }
 
     @Test
@@ -405,7 +405,7 @@ class UpgradePlannerTest {
         assertThat(plan(combined(30), "4.3.1", request.build()).describe())
                 .contains("1 node in 1 wave", "skips 4 nodes");
         assertThat(to43(combined(30), "4.3.0").describe())
-                .contains("Next: upgrade (4.3.1): 5 nodes")
+                .contains("Next: upgrade (4.3.1): 5 nodes", "roll back (4.3.0): 5 nodes in")
                 .doesNotContain("skips");
     }
 

@@ -9,6 +9,8 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.Rollback;
+import io.quorate.upgrade.plan.RollbackStep;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.Wave;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Combines the changes of a request: for all nodes, for a role and for one node. */
 public final class Changes {
@@ -82,6 +85,20 @@ public final class Changes {
         return PendingEdits.areFoundIn(plan.preflight())
                 ? text.replace(ConfigChange.NONE.describe(), "with what the next-start check names")
                 : text;
+    }
+
+    /** Describes a rollback. Its roll lists every node, which would mislead if the plan itself restarts none of them. */
+    public static String describe(UpgradePlan plan, Rollback rollback) {
+        boolean restartsNoNode = plan.rolls().stream()
+                .allMatch(roll -> remaining(plan, roll).waves().isEmpty());
+        if (!restartsNoNode || !(rollback instanceof Rollback.Possible possible)) {
+            return rollback.describe();
+        }
+        return possible.steps().stream()
+                .map(step -> step instanceof RollbackStep.RollBack
+                        ? "- this plan restarts no node, so only the restarts of an earlier run in the journal can be rolled back"
+                        : "- " + step.describe())
+                .collect(Collectors.joining("\n"));
     }
 
     /** The roll without the nodes that a run skips, because they have its release and get no new settings. */
