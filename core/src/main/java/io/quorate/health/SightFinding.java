@@ -4,6 +4,7 @@ package io.quorate.health;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.DiagnosedGap;
 import io.quorate.internal.FailedLogins;
+import io.quorate.internal.ZooKeeperMode;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -171,16 +172,26 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            boolean client = gaps.stream().anyMatch(Gap::needsNewerClient);
+            String orClient =
+                    gaps.stream().anyMatch(Gap::needsNewerClient) ? ", or kafka-clients where the finding says so" : "";
+            List<Gap> unsupported = gaps.stream()
+                    .filter(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+                    .toList();
             String action = severity == HealthSeverity.INFO
                     ? "No action is needed."
                     : "If the quorum or topic configs are expected to be unavailable, pass QUORUM or TOPIC_CONFIGS to"
                             + " ignoring(...) in the HealthPolicy.";
-            return gaps.stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+            if (unsupported.contains(ZooKeeperMode.ZOOKEEPER_NOT_CHECKED)) {
+                return (severity == HealthSeverity.INFO ? "" : action + " ")
+                        + "Monitor ZooKeeper separately, because no Kafka release reports its state."
+                        + (unsupported.size() == 1
+                                ? ""
+                                : " The other UNSUPPORTED parts need newer brokers" + orClient
+                                        + ". Kafka 4 requires the migration to KRaft.");
+            }
+            return unsupported.isEmpty()
                     ? action
-                    : action + " To read what is UNSUPPORTED, upgrade "
-                            + (client ? "the brokers, or kafka-clients where the finding says so" : "the brokers")
-                            + ".";
+                    : action + " To read what is UNSUPPORTED, upgrade the brokers" + orClient + ".";
         }
     }
 }

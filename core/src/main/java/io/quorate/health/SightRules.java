@@ -80,8 +80,7 @@ final class SightRules {
         Set<Gap> noted = new HashSet<>();
         if (ZooKeeperMode.isCertain(state)) {
             noted.addAll(state.quorum().gaps());
-            invisible.add(new Gap(
-                    "quorum: ZooKeeper itself is not checked", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper"));
+            invisible.add(ZooKeeperMode.ZOOKEEPER_NOT_CHECKED);
         }
         List<Gap> denied = state.topicConfigs().gaps().stream()
                 .filter(gap -> gap.kind() == Gap.Kind.DENIED && !FailedLogins.caused(gap))

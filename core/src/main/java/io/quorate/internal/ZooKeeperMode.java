@@ -8,6 +8,10 @@ import java.util.Map;
 
 /** Tells a cluster that has no metadata quorum from one that does not report it. */
 public final class ZooKeeperMode {
+    /** The gap that health reports in place of the quorum. No Kafka release can fill it. */
+    public static final Gap ZOOKEEPER_NOT_CHECKED =
+            new Gap("quorum: ZooKeeper itself is not checked", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper");
+
     private ZooKeeperMode() {}
 
     /** False if no broker's configs were read, and during a migration, when KRaft controllers may already be in charge. */

@@ -254,8 +254,8 @@ class SightHealthTest {
 
         assertThat(Seen.check(state).describe())
                 .startsWith("HEALTHY")
-                .contains("ZooKeeper itself is not checked")
-                .doesNotContain("ignoring");
+                .contains("ZooKeeper itself is not checked", "Monitor ZooKeeper separately")
+                .doesNotContain("ignoring", "upgrade");
         assertThat(RestartSafety.check(state, Set.of(2)).describe()).isEqualTo("Safe.");
 
         ClusterState behind = state.toBuilder()
