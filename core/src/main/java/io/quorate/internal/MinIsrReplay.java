@@ -16,7 +16,7 @@ public final class MinIsrReplay {
     public static final String NOTE =
             "after the cluster's min.insync.replicas is written, a node cannot start if a topic was"
                     + " created and deleted since its last metadata snapshot (" + BUG
-                    + "): unless you can rule that out, restart"
+                    + "). Unless you can rule that out, restart"
                     + " a node only after it has written a new .checkpoint file in __cluster_metadata-0, which it does hourly by default";
 
     /** For a node that fails in {@code TopicsDelta.maybeReplayClearElrRecord}. */

@@ -73,7 +73,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
             }
         });
         List<String> notes = new ArrayList<>(LogDefaultNotes.of(RetentionPins.of(state, writes), state));
-        MinIsrReplay.note(state).ifPresent(note -> notes.add("A restart may be unsafe: " + note + "."));
+        MinIsrReplay.note(state).ifPresent(note -> notes.add("A restart may be unsafe, because " + note + "."));
         return notes;
     }
 
