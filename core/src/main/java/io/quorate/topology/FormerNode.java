@@ -43,6 +43,13 @@ record FormerNode(
         return !properties.isEmpty();
     }
 
+    /** Returns the properties together with the dynamic configs that override them. */
+    Map<String, String> effectiveSettings() {
+        Map<String, String> settings = new HashMap<>(properties);
+        dynamic.forEach((key, value) -> settings.put(key, value.value()));
+        return settings;
+    }
+
     /** The config providers that the node loads after these edits. */
     List<String> providers(NodeEdits edits) {
         Map<String, String> file = new HashMap<>(properties);

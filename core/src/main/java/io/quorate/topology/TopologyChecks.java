@@ -2,6 +2,7 @@
 package io.quorate.topology;
 
 import io.quorate.internal.BrokerKeys;
+import io.quorate.internal.config.OpenControllerListeners;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,8 @@ final class TopologyChecks {
         checks.durability();
         checks.nodes();
         checks.listeners();
+        OpenControllerListeners.find(topology.settingsOfNodes())
+                .forEach(listener -> checks.found.add(new OpenControllerListener(listener)));
         checks.found.addAll(GeneratedDefaults.hiddenDeclarations(topology));
         checks.properties(
                 BrokerKeys.Verdict.PLUGIN,

@@ -45,20 +45,30 @@ record Cluster(
         return isWhole() ? OptionalInt.of(brokers().size()) : OptionalInt.empty();
     }
 
-    /** The least number of brokers. Files of a dynamic quorum name no voters, but the same bootstrap servers. */
+    /** Returns its nodes and their peers. Files of a dynamic quorum name no voters, but the same bootstrap servers. */
+    List<KafkaNode> nodesWithPeers() {
+        return withPeers(nodes).distinct().toList();
+    }
+
+    /** The least number of brokers. */
     int knownBrokers() {
-        String key = "controller.quorum.bootstrap.servers";
-        Set<String> quorums = brokers.stream()
-                .flatMap(node -> node.value(key).stream())
-                .filter(servers -> !servers.contains("localhost"))
-                .collect(Collectors.toSet());
-        Stream<KafkaNode> peers = found.nodes.stream()
-                .filter(node -> node.value(key).filter(quorums::contains).isPresent() && node.isBroker());
-        return (int) Stream.concat(brokers.stream(), peers)
+        return (int) withPeers(brokers)
+                .filter(KafkaNode::isBroker)
                 .map(node ->
                         node.value("node.id").or(() -> node.value("broker.id")).orElse(node.name))
                 .distinct()
                 .count();
+    }
+
+    private Stream<KafkaNode> withPeers(List<KafkaNode> members) {
+        String key = "controller.quorum.bootstrap.servers";
+        Set<String> quorums = members.stream()
+                .flatMap(node -> node.value(key).stream())
+                .filter(servers -> !servers.contains("localhost"))
+                .collect(Collectors.toSet());
+        Stream<KafkaNode> peers = found.nodes.stream()
+                .filter(node -> node.value(key).filter(quorums::contains).isPresent());
+        return Stream.concat(members.stream(), peers);
     }
 
     private static boolean areAll(List<KafkaNode> nodes, Manifests found) {

@@ -59,7 +59,7 @@ public enum LintRule {
     K25("The settings do not match the image"),
     /** Brokers are killed before they have shut down. */
     K26("Brokers are killed before they have shut down"),
-    /** A secret or an unencrypted listener is exposed. */
+    /** A secret or an unencrypted listener is exposed, or a controller listener bypasses the brokers' login. */
     K27("A secret or an unprotected listener is exposed"),
     /** Compose services conflict or are misconfigured. */
     K28("Compose services conflict or are misconfigured"),

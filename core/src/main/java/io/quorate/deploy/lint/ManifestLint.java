@@ -73,6 +73,7 @@ public final class ManifestLint {
             new KeyRules(),
             new ImageRules(),
             new SecretRules(),
+            new ControllerAccessRules(),
             new PodRules(),
             new ProbeRules(),
             new MemoryRules(),

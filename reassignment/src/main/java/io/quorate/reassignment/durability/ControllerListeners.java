@@ -4,8 +4,12 @@ package io.quorate.reassignment.durability;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
+import io.quorate.internal.config.OpenControllerListeners;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -43,6 +47,18 @@ final class ControllerListeners {
                 && configs.value("listener.security.protocol.map")
                         .orElse(listener + ":" + listener)
                         .matches("(?is)(.*,)?\\s*" + Pattern.quote(listener) + "\\s*:\\s*SASL.*");
+    }
+
+    /** Returns the controller listeners that bypass the login of these brokers. */
+    static Set<String> withoutLogin(Collection<ConfigSet> brokers) {
+        return OpenControllerListeners.find(
+                brokers.stream().map(ControllerListeners::settings).toList());
+    }
+
+    private static Map<String, String> settings(ConfigSet configs) {
+        Map<String, String> settings = new HashMap<>();
+        configs.values().forEach((key, value) -> settings.put(key, value.value()));
+        return settings;
     }
 
     /** Listeners are written {@code NAME://host:port,NAME://host:port}. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.Approval;
 import io.quorate.internal.JsonObject;
@@ -14,7 +15,6 @@ import io.quorate.result.Plan;
 import io.quorate.result.PlanChangedException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,6 +35,7 @@ import org.apache.kafka.common.Uuid;
 public final class DurabilityPlan implements Plan {
     private final String clusterId;
     private final DurabilityPolicy policy;
+    private final String policyText;
     private final List<DurabilityStep> steps;
     private final List<DurabilityProblem> problems;
     private final List<DurabilityAdvice> advice;
@@ -45,7 +46,7 @@ public final class DurabilityPlan implements Plan {
     private final List<QuorumReplica> voters;
 
     DurabilityPlan(
-            String clusterId,
+            ClusterState state,
             DurabilityPolicy policy,
             List<DurabilityStep> steps,
             List<DurabilityProblem> problems,
@@ -57,8 +58,9 @@ public final class DurabilityPlan implements Plan {
             List<QuorumReplica> voters) {
         this.voters = List.copyOf(voters);
         this.isGone = isGone;
-        this.clusterId = Objects.requireNonNull(clusterId, "clusterId");
+        this.clusterId = state.clusterId();
         this.policy = policy;
+        this.policyText = policy.describeFor(state);
         this.steps = List.copyOf(steps);
         this.problems = List.copyOf(problems);
         this.advice = List.copyOf(advice);
@@ -157,7 +159,7 @@ public final class DurabilityPlan implements Plan {
      */
     @Override
     public String describe() {
-        List<String> lines = new ArrayList<>(List.of("Plan for cluster " + clusterId + ": " + policy.describe()));
+        List<String> lines = new ArrayList<>(List.of("Plan for cluster " + clusterId + ": " + policyText));
         if (!problems.isEmpty()) {
             lines.add("Refused, nothing will be changed:");
             lines.addAll(Repeats.similar(

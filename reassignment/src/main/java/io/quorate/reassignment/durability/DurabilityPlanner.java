@@ -117,7 +117,7 @@ public final class DurabilityPlanner {
         Optional<DurabilityProblem> noReplicas = state.replicaGap().map(DurabilityProblem.NotObserved::new);
         if (noReplicas.isPresent()) {
             return new DurabilityPlan(
-                    state.clusterId(),
+                    state,
                     policy,
                     List.of(),
                     List.of(noReplicas.get()),
@@ -206,7 +206,7 @@ public final class DurabilityPlanner {
         // Without enough brokers none of the steps would do any good, and the later ones would do harm.
         boolean hopeless = problems.stream().anyMatch(DurabilityProblem.NotEnoughBrokers.class::isInstance);
         return new DurabilityPlan(
-                state.clusterId(),
+                state,
                 policy,
                 hopeless || (noSizes && !problems.isEmpty()) ? List.of() : steps,
                 problems,

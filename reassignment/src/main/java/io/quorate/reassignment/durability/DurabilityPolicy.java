@@ -116,8 +116,17 @@ public final class DurabilityPolicy {
 
     /** {@return the policy as human-readable text} */
     public String describe() {
+        return describeReplication() + ", " + Text.count(controllers, "controller");
+    }
+
+    /** Describes the part of the policy that applies to a cluster. One that uses ZooKeeper has no controllers to count. */
+    String describeFor(ClusterState state) {
+        return Preconditions.usesZooKeeper(state) ? describeReplication() : describe();
+    }
+
+    private String describeReplication() {
         return "replication factor " + (exact ? "exactly " : "") + replicationFactor + ", min.insync.replicas="
-                + minInSyncReplicas + ", " + Text.count(controllers, "controller");
+                + minInSyncReplicas;
     }
 
     /** Compares by value. Filters are compared with their own {@code equals}, so two lambdas match only if they are the same object. */

@@ -41,7 +41,7 @@ class DurabilityPlannerProperties {
         ClusterState half = AppliedPlan.to(
                 state,
                 new DurabilityPlan(
-                        state.clusterId(),
+                        state,
                         POLICY,
                         done,
                         List.of(),

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.config;
+
+import io.quorate.internal.AclHosts;
+import io.quorate.internal.text.Text;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds controller listeners that accept anyone from the network, in a cluster whose broker listeners all authenticate. A topology's
+ * {@code check()}, the durability plan and the lint share this rule.
+ *
+ * <p>A controller serves Admin requests, such as the creation of ACLs, so such a listener bypasses the brokers' login. The result is only
+ * ever a warning, because no setting shows whether a firewall protects the port. A setting that is unknown causes no warning.
+ */
+public final class OpenControllerListeners {
+    /** Stands for a value that is set but cannot be read. It has the form of a reference, which is unknown too. */
+    public static final String UNKNOWN_VALUE = "${unknown}";
+
+    /** The remedy, without a final period. It is safe for a running cluster, because the guide has the order of the steps. */
+    public static final String REMEDY =
+            "Let only the cluster's nodes reach that port with a firewall, or require a login there as in"
+                    + " docs/one-to-three.md#protect-the-controller-listener";
+
+    private static final Pattern LISTENER = Pattern.compile("(.+)://(.*):[^:]+");
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|(0:){7}1");
+
+    private OpenControllerListeners() {}
+
+    /**
+     * Returns the names of the open controller listeners, in upper case.
+     *
+     * @param settingsOfNodes the settings of each known node of one cluster; dedicated controllers may be missing
+     */
+    public static SortedSet<String> find(Collection<Map<String, String>> settingsOfNodes) {
+        List<NodeListeners> nodes =
+                settingsOfNodes.stream().map(NodeListeners::new).toList();
+        SortedSet<String> open = new TreeSet<>();
+        if (nodes.stream().allMatch(node -> node.brokerListeners().isEmpty())
+                || !nodes.stream().allMatch(NodeListeners::authenticatesOnEveryBrokerListener)) {
+            return open;
+        }
+        boolean includesController =
+                nodes.stream().anyMatch(node -> !node.boundControllerListeners().isEmpty());
+        for (NodeListeners node : nodes) {
+            if (includesController) {
+                node.boundControllerListeners().stream().filter(node::isOpen).forEach(open::add);
+            } else {
+                node.plaintextListenerOfRemoteControllers().ifPresent(open::add);
+            }
+        }
+        return open;
+    }
+
+    /** Describes the risk of these listeners, starting in lower case and without a final period. */
+    public static String describe(Collection<String> names) {
+        return "controller " + Text.plural(names.size(), "listener ", "listeners ") + Text.and(List.copyOf(names))
+                + Text.plural(names.size(), " does", " do")
+                + " not authenticate, although every broker listener does: anyone who reaches a controller's port acts as"
+                + " User:ANONYMOUS, and may be able to change ACLs and configs or delete topics";
+    }
+
+    private static boolean isKnownAndNotLoopback(String host) {
+        return !host.contains("$") && !LOOPBACK.matcher(AclHosts.expanded(host)).matches();
+    }
+
+    /** The listener settings of one node. Listener names are in upper case, because Kafka ignores their case. */
+    private record NodeListeners(Map<String, String> settings) {
+        List<String> brokerListeners() {
+            return boundHosts().keySet().stream()
+                    .filter(name -> !controllerListenerNames().contains(name))
+                    .toList();
+        }
+
+        List<String> boundControllerListeners() {
+            return controllerListenerNames().stream()
+                    .filter(boundHosts()::containsKey)
+                    .toList();
+        }
+
+        /** False if the node's listeners are unknown or not set, because Kafka's default listener is PLAINTEXT. */
+        boolean authenticatesOnEveryBrokerListener() {
+            return !boundHosts().isEmpty() && brokerListeners().stream().allMatch(this::authenticates);
+        }
+
+        boolean isOpen(String listener) {
+            boolean acceptsAnyone = protocol(listener).equals("PLAINTEXT")
+                    || (protocol(listener).equals("SSL") && clientAuth(listener).matches("none|requested"));
+            return acceptsAnyone && isKnownAndNotLoopback(boundHosts().getOrDefault(listener, ""));
+        }
+
+        /**
+         * Returns the listener through which this broker reaches controllers on other hosts, if it is PLAINTEXT. With SSL, only the
+         * controllers' own settings would show whether they require certificates.
+         */
+        Optional<String> plaintextListenerOfRemoteControllers() {
+            boolean controllersAreRemote = Stream.of("controller.quorum.voters", "controller.quorum.bootstrap.servers")
+                    .flatMap(key -> list(key).stream())
+                    .map(address -> address.replaceFirst(".*@", "").replaceFirst(":\\d+$", ""))
+                    .anyMatch(OpenControllerListeners::isKnownAndNotLoopback);
+            return controllerListenerNames().stream()
+                    .findFirst()
+                    .filter(name -> controllersAreRemote && protocol(name).equals("PLAINTEXT"));
+        }
+
+        private boolean authenticates(String listener) {
+            return protocol(listener).startsWith("SASL_")
+                    || (protocol(listener).equals("SSL") && clientAuth(listener).equals("required"));
+        }
+
+        /** Without a protocol map, a listener's name is its protocol. */
+        private String protocol(String listener) {
+            String key = "listener.security.protocol.map";
+            if (!settings.containsKey(key)) {
+                return listener;
+            }
+            return list(key).stream()
+                    .map(entry -> entry.toUpperCase(Locale.ROOT).split("\\s*:\\s*", 2))
+                    .filter(entry -> entry.length == 2 && entry[0].equals(listener))
+                    .map(entry -> entry[1])
+                    .findFirst()
+                    .orElse(UNKNOWN_VALUE);
+        }
+
+        private String clientAuth(String listener) {
+            String ownKey = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".ssl.client.auth";
+            return settings.getOrDefault(ownKey, settings.getOrDefault("ssl.client.auth", "none"))
+                    .strip()
+                    .toLowerCase(Locale.ROOT);
+        }
+
+        private List<String> controllerListenerNames() {
+            return list("controller.listener.names").stream()
+                    .map(name -> name.toUpperCase(Locale.ROOT))
+                    .toList();
+        }
+
+        /** Returns the host that each listener binds. An empty host stands for every interface. */
+        private Map<String, String> boundHosts() {
+            Map<String, String> hosts = new HashMap<>();
+            for (String listener : list("listeners")) {
+                Matcher parts = LISTENER.matcher(listener);
+                if (parts.matches()) {
+                    hosts.put(parts.group(1).toUpperCase(Locale.ROOT), parts.group(2));
+                }
+            }
+            return hosts;
+        }
+
+        private List<String> list(String key) {
+            return Stream.of(settings.getOrDefault(key, "").split(",", -1))
+                    .map(String::strip)
+                    .filter(element -> !element.isEmpty())
+                    .toList();
+        }
+    }
+}
