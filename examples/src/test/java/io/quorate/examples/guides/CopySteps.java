@@ -45,9 +45,21 @@ record CopySteps(Guide guide, Hosts hosts, OwnBroker broker) {
         return List.of(
                 ConfigChange.of(
                         Hosts.parse(
-                                guide.block("properties", "PlainLoginModule").replace("PASSWORD", "admin-made-up")),
+                                guide.block("properties", "SCRAM-SHA-256,PLAIN").replace("PASSWORD", "admin-made-up")),
                         Set.of()),
-                ConfigChange.of(Hosts.parse(guide.block("properties", "controller.protocol")), Set.of()));
+                ConfigChange.of(Hosts.parse(scramSection().block("properties", "controller.protocol")), Set.of()));
+    }
+
+    private Guide scramSection() {
+        return new Guide(guide.text().substring(guide.text().indexOf("## If your controller uses SCRAM")));
+    }
+
+    /** Follows the three steps of "Protect the controller listener", without TLS. */
+    void protectTheControllerListener(int id) throws IOException {
+        replace(id, "listener.security.protocol.map", "CONTROLLER:PLAINTEXT", "CONTROLLER:SASL_PLAINTEXT");
+        String lines = guide.block("properties", "sasl.enabled.mechanisms=PLAIN");
+        edit(id, ConfigChange.of(Hosts.parse(lines.replace("PASSWORD", "controller-made-up")), Set.of()));
+        replace(id, "super.users", ";User:ANONYMOUS", "");
     }
 
     /** Follows steps 1 to 5. A host formats at each start. */

@@ -12,10 +12,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** A broker that its owner set up before reading the guide. Its files are in {@code own-brokers}, with placeholders for ports and paths. */
 record OwnBroker(Kind kind, Hosts hosts, Links router, Path directory) {
@@ -28,6 +38,7 @@ record OwnBroker(Kind kind, Hosts hosts, Links router, Path directory) {
         JAAS_FILE,
         PEM_STORES,
         FORWARDED_PORT,
+        OPEN_CONTROLLER,
         ZOOKEEPER_LOGIN
     }
 
@@ -46,7 +57,8 @@ record OwnBroker(Kind kind, Hosts hosts, Links router, Path directory) {
                         inside.as("admin", "SCRAM-SHA-256"),
                         apps.as("shop", "PLAIN"),
                         apps.as("billing", "SCRAM-SHA-512"));
-            case JAAS_FILE, ZOOKEEPER_LOGIN -> List.of(inside.as("admin", "PLAIN"), inside.as("shop", "PLAIN"));
+            case JAAS_FILE, OPEN_CONTROLLER, ZOOKEEPER_LOGIN ->
+                List.of(inside.as("admin", "PLAIN"), inside.as("shop", "PLAIN"));
             case PEM_STORES ->
                 List.of(
                         inside.with(store("truststore", "ca.pem"))
@@ -98,11 +110,33 @@ record OwnBroker(Kind kind, Hosts hosts, Links router, Path directory) {
         hosts.logInWith(clients().get(0).login());
     }
 
+    /** Whether a client without a login can create an ACL through the PLAINTEXT port of a node's controller. */
+    boolean letsStrangerCreateAcls(int id) throws InterruptedException {
+        return letsStrangerCreateAcls(id, Map.of());
+    }
+
+    /** The same for a client with these settings, such as a truststore. */
+    boolean letsStrangerCreateAcls(int id, Map<String, String> security) throws InterruptedException {
+        Map<String, Object> settings = new HashMap<>(security);
+        settings.put("bootstrap.controllers", "127.0.0.1:" + hosts.port(id, "CONTROLLER"));
+        settings.put("default.api.timeout.ms", 10_000);
+        settings.put("request.timeout.ms", 5000);
+        var grant = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "probe", PatternType.LITERAL),
+                new AccessControlEntry("User:stranger", "*", AclOperation.READ, AclPermissionType.ALLOW));
+        try (Admin stranger = Admin.create(settings)) {
+            stranger.createAcls(List.of(grant)).all().get();
+            return true;
+        } catch (ExecutionException refused) {
+            return false;
+        }
+    }
+
     private String format() {
         String command =
                 "\"$KAFKA_HOME/bin/kafka-storage.sh\" format --ignore-formatted --config server.properties --cluster-id ";
         return switch (kind) {
-            case SAMPLE, FORWARDED_PORT -> command + OwnFiles.CLUSTER_ID + " --standalone";
+            case SAMPLE, FORWARDED_PORT, OPEN_CONTROLLER -> command + OwnFiles.CLUSTER_ID + " --standalone";
             case SASL_INLINE ->
                 command + OwnFiles.CLUSTER_ID + " --standalone"
                         + " --add-scram 'SCRAM-SHA-256=[name=admin,password=admin-made-up]'"

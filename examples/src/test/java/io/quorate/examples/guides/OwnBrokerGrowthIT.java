@@ -60,6 +60,12 @@ class OwnBrokerGrowthIT extends GrowthFixture {
         grow();
 
         assertThat(printed).doesNotContain(SCRAM_REMEDY);
+        if (kind == OwnBroker.Kind.OPEN_CONTROLLER) {
+            assertThat(broker.letsStrangerCreateAcls(2)).isFalse();
+        }
+        assertThat(plan().describe().contains("zookeeper.connect lists only 1 server"))
+                .isEqualTo(!broker.isKRaft());
+        assertThat(plan().describe().contains("3 controllers")).isEqualTo(broker.isKRaft());
         assertQuorateReadsIt(1, 2, 3);
         assertItStartsAgain(stopEverything());
     }
@@ -92,6 +98,23 @@ class OwnBrokerGrowthIT extends GrowthFixture {
         }
 
         assertItStartsAgain(orders);
+    }
+
+    @Test
+    void aGrownQuorumGainsALoginWithAFullStop() throws Throwable {
+        start(OwnBroker.Kind.OPEN_CONTROLLER);
+        steps.edit(1, steps.dynamicConfigs());
+        steps.prepareCopies();
+        grow();
+        assertThat(broker.letsStrangerCreateAcls(2)).isTrue();
+
+        List<String> orders = stopEverything();
+        for (int id = 1; id <= 3; id++) {
+            steps.protectTheControllerListener(id);
+        }
+
+        assertItStartsAgain(orders);
+        assertThat(broker.letsStrangerCreateAcls(2)).isFalse();
     }
 
     private void growWithScram() throws Throwable {
@@ -160,6 +183,10 @@ class OwnBrokerGrowthIT extends GrowthFixture {
         if (steps.setting(1, CopySteps.ADVERTISED).contains("localhost")) {
             steps.replace(1, CopySteps.ADVERTISED, "localhost", "127.0.0.1");
             steps.replace(1, CopySteps.VOTERS, "localhost", "127.0.0.1");
+            restartTheSingleNode();
+        }
+        if (broker.kind() == OwnBroker.Kind.OPEN_CONTROLLER) {
+            steps.protectTheControllerListener(1);
             restartTheSingleNode();
         }
         if (steps.setting(1, "sasl.mechanism.controller.protocol").startsWith("SCRAM")) {
