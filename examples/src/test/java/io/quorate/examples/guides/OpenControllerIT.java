@@ -106,12 +106,7 @@ class OpenControllerIT extends GrowthFixture {
     }
 
     private void assertWarns(boolean expected) throws Exception {
-        DurabilityPlan plan = moves.plan(DurabilityPolicy.builder()
-                .replicationFactor(1)
-                .minInSyncReplicas(1)
-                .controllers(1)
-                .build());
-        assertThat(plan.isExecutable()).as(plan.describe()).isTrue();
+        DurabilityPlan plan = moves.plan(DurabilityPolicy.builder().build());
         assertThat(plan.describe().contains("controller listener CONTROLLER does not authenticate"))
                 .as(plan.describe())
                 .isEqualTo(expected);

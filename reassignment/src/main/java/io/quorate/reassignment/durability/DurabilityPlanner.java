@@ -205,13 +205,18 @@ public final class DurabilityPlanner {
         boolean noSizes = state.logDirs().orElse(Map.of()).isEmpty();
         // Without enough brokers none of the steps would do any good, and the later ones would do harm.
         boolean hopeless = problems.stream().anyMatch(DurabilityProblem.NotEnoughBrokers.class::isInstance);
+        if (hopeless) {
+            notes.clear();
+        }
+        // This note is not about the steps, so a single broker gets it too.
+        QuorumNotes.openControllerListeners(state).ifPresent(notes::add);
         return new DurabilityPlan(
                 state,
                 policy,
                 hopeless || (noSizes && !problems.isEmpty()) ? List.of() : steps,
                 problems,
                 advice,
-                hopeless ? List.of() : notes,
+                notes,
                 growth.throttleAdvice(state),
                 policy.scope(state),
                 topic -> state.topicVisibility().gap().isEmpty()

@@ -27,6 +27,11 @@ class QuorumNotesTest {
         assertThat(open.isExecutable()).isTrue();
         assertThat(open.fingerprint()).isEqualTo(secured.fingerprint());
         open.requireSameAs(secured.toJson());
+
+        DurabilityPlan withTooFewBrokers = DurabilityPlanner.targeting(
+                        DurabilityPolicy.builder().replicationFactor(5).build())
+                .plan(onEachBroker(cluster, protocols, "CLIENT:SASL_SSL,CONTROLLER:PLAINTEXT"));
+        assertThat(withTooFewBrokers.describe()).contains("Refused", "does not authenticate");
     }
 
     @ParameterizedTest
