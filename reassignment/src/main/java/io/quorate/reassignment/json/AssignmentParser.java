@@ -231,7 +231,8 @@ final class AssignmentParser implements AutoCloseable {
     private void expect(JsonToken token, String what) throws IOException {
         if (json.currentToken() != token) {
             String found = json.currentToken() == null ? "the end of the file" : json.getText();
-            throw wrong("expected " + what + ", found " + found);
+            boolean isString = json.currentToken() == JsonToken.VALUE_STRING;
+            throw wrong("expected " + what + ", found " + (isString ? '"' + found + '"' : found));
         }
     }
 

@@ -85,7 +85,7 @@ class PartitionAssignmentTest {
             quoteCharacter = '#',
             value = {
                 "{`version`:2,`partitions`:[]} | expected version 1, found 2",
-                "{`version`:`1`,`partitions`:[]} | expected version as an integer",
+                "{`version`:`1`,`partitions`:[]} | expected version as an integer, found \"1\"",
                 "{`version`:1.0,`partitions`:[]} | expected version as an integer",
                 "{`version`:1,`version`:1,`partitions`:[]} | version is given twice",
                 "{`version`:1,`partitions`:{}} | expected a list of partitions",
