@@ -13,6 +13,9 @@ import io.quorate.internal.BrokerSettings;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -194,6 +197,22 @@ final class MigrationGateway implements ClusterGateway {
     @Override
     public List<String> metricsSubscriptions() {
         return brokers.metricsSubscriptions();
+    }
+
+    @Override
+    public UpgradeSurvey observeSurvey(UpgradeRequest request) {
+        throw new UnsupportedOperationException("A migration has its own survey");
+    }
+
+    @Override
+    public void changePin(PinChange pin) {
+        throw new UnsupportedOperationException("A migration changes no pin");
+    }
+
+    /** Always answers that it is unknown, so a migration never takes a refused login for proof of a wrong certificate. */
+    @Override
+    public boolean acceptsNewLogin(int brokerId) {
+        return false;
     }
 
     @Override
