@@ -75,7 +75,7 @@ final class ProbeTopic {
             return "Added " + Text.count(missing.size(), "partition") + " to topic " + name + ".";
         } catch (KafkaException e) {
             if (AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE) {
-                return "Topic " + name + " was just created by another client.";
+                return "Topic " + name + " was just created by another client, or is still being deleted.";
             }
             throw new ProbeTopicException(name, e);
         }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -130,19 +131,32 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
         configs.put("segment.bytes", "16777216");
         configs.put("min.cleanable.dirty.ratio", "0.1");
         NewTopic topic = new NewTopic(name, 1, (short) replicas).configs(configs);
+        boolean wasSaidToExist = !createUnlessItExists(topic);
+        // The broker that is asked may not have heard of the topic yet. With ZooKeeper, a topic is also said to exist
+        // until its deletion
+        // has ended, so the creation is repeated.
+        Supplier<Optional<String>> poll = () -> {
+            Optional<String> policy = cleanupPolicy();
+            return policy.isEmpty() && wasSaidToExist && createUnlessItExists(topic) ? cleanupPolicy() : policy;
+        };
+        return Poller.every(PAUSE, time)
+                .timeout(calls.callTimeout())
+                .until("topic " + name, poll, Optional::isPresent)
+                .last()
+                .orElseThrow(() -> new KafkaException("topic " + name
+                        + (wasSaidToExist ? " exists or is still being deleted" : " was created")
+                        + ", but did not become visible within " + Text.duration(calls.callTimeout())));
+    }
+
+    /** Returns false if the controller says that the topic exists. One that another process created first is checked like any other. */
+    private boolean createUnlessItExists(NewTopic topic) {
         var failures = AdminCalls.writeAndRecheck(
                 List.of(name),
                 names -> calls.topics().create(List.of(topic), WriteMode.APPLY),
                 names -> any -> Recheck.appliedIf(cleanupPolicy().isPresent()));
-        // A topic that another process created first is checked like any other.
-        failures.values().removeIf(error -> AdminErrors.classify(error) == AdminErrors.Kind.ALREADY_DONE);
+        boolean exists =
+                failures.values().removeIf(error -> AdminErrors.classify(error) == AdminErrors.Kind.ALREADY_DONE);
         AdminErrors.throwFirst(failures);
-        // The broker that is asked may not have heard of the topic yet.
-        return Poller.every(PAUSE, time)
-                .timeout(calls.callTimeout())
-                .until("topic " + name, this::cleanupPolicy, Optional::isPresent)
-                .last()
-                .orElseThrow(() -> new KafkaException("topic " + name
-                        + " was created, but did not become visible within " + Text.duration(calls.callTimeout())));
+        return !exists;
     }
 }

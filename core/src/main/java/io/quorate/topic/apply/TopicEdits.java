@@ -39,6 +39,13 @@ import org.slf4j.LoggerFactory;
 
 /** The writes of {@link TopicOperations}. */
 final class TopicEdits {
+    /** Explains a topic that the controller will not create and that brokers do not know. It has no final period. */
+    static final String DELETION_MAY_HANG =
+            "the controller says that it exists. It may be marked for deletion, which with"
+                    + " ZooKeeper cannot finish while a broker with one of its replicas is down";
+
+    private static final Duration CREATION_INTERVAL = Duration.ofMillis(200);
+
     private final AdminCalls calls;
     private final TopicLookup lookup;
 
@@ -66,9 +73,41 @@ final class TopicEdits {
     private Optional<TopicOperationException> send(NewTopic topic) {
         String name = topic.name();
         refuseInternal("create", name, "the brokers create it with the settings that they need");
+        // With ZooKeeper, the controller says that a topic exists until its deletion has ended, so the creation is
+        // repeated.
+        Poller.Result<Creation> attempts = Poller.every(CREATION_INTERVAL, Time.system())
+                .timeout(calls.callTimeout())
+                .until(
+                        "topic " + name,
+                        () -> createUnlessVisible(topic),
+                        attempt -> !attempt.isSaidToExistButUnknown());
+        if (!attempts.isMet()) {
+            throw new TopicOperationException(
+                    Reasons.typed(
+                            "Did not create topic " + name + ": brokers did not report it within "
+                                    + Text.duration(calls.callTimeout()) + ", although " + DELETION_MAY_HANG
+                                    + ". Start every broker, and try again.",
+                            TimeoutException::new),
+                    null);
+        }
+        return attempts.last().existingTopic();
+    }
+
+    /** The result of one attempt. {@code existingTopic} is the error for a topic that is not known to be the result of this call. */
+    private record Creation(Optional<TopicOperationException> existingTopic, boolean isSaidToExistButUnknown) {
+        static final Creation DONE = new Creation(Optional.empty(), false);
+        static final Creation SAID_TO_EXIST = new Creation(Optional.empty(), true);
+
+        static Creation found(TopicOperationException existingTopic) {
+            return new Creation(Optional.of(existingTopic), false);
+        }
+    }
+
+    private Creation createUnlessVisible(NewTopic topic) {
+        String name = topic.name();
         // Without this, a topic that was there all along would look like the result of a write that timed out.
         if (lookup.read(name, "create topic " + name).topic(name).isPresent()) {
-            return Optional.of(exists(name));
+            return Creation.found(exists(name));
         }
         List<String> doubts = new ArrayList<>();
         try {
@@ -83,17 +122,17 @@ final class TopicEdits {
                         doubts.addAll(found.unverified());
                         return doubts.isEmpty() ? Recheck.APPLIED : Recheck.UNKNOWN;
                     });
-            return Optional.empty();
+            return Creation.DONE;
         } catch (KafkaException e) {
             if (!doubts.isEmpty()) {
-                return Optional.of(new TopicOperationException(
+                return Creation.found(new TopicOperationException(
                         "Topic " + name
                                 + " exists after a request to create it failed, but another client may have created it: "
                                 + String.join("; ", doubts) + ". Check the topic before you use it.",
                         e));
             }
             return switch (AdminErrors.classify(e)) {
-                case ALREADY_DONE -> Optional.of(exists(name));
+                case ALREADY_DONE -> Creation.SAID_TO_EXIST;
                 case OUTCOME_UNKNOWN ->
                     throw new TopicOperationException(
                             "Topic " + name + " may or may not have been created: " + AdminErrors.reason(e)

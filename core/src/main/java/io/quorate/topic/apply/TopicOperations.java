@@ -153,6 +153,8 @@ public final class TopicOperations {
      * configs. It must also have the requested partition count and replication factor, or the requested replica assignment. Comparing
      * configs needs DESCRIBE_CONFIGS on the topic.
      *
+     * <p>With ZooKeeper, a name stays taken until the deletion of its topic has ended. This method waits up to the call timeout for that.
+     *
      * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
      * @return the topic, read back from the cluster
      * @throws TopicOperationException if the topic already exists, the brokers reject it, or it could not be read back
