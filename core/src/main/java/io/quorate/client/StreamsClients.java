@@ -10,7 +10,6 @@ final class StreamsClients {
     static final List<String> PREFIXES = List.of(
             "producer.", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "admin.", "topic.");
 
-    private static final int REQUEST_OF_STREAMS = 40_000;
     private static final int TRANSACTION_OF_STREAMS = 10_000;
     private static final String GUARANTEE = "processing.guarantee";
 
@@ -47,6 +46,7 @@ final class StreamsClients {
         return EffectiveConfig.of(ClientRole.CONSUMER, config);
     }
 
+    /** Streams passes on only what the user has set, and not the defaults that it declares, such as that of request.timeout.ms. */
     private static Map<String, Object> shared(EffectiveConfig streams, ClientRole role) {
         Map<String, Object> config = new HashMap<>();
         for (String key : streams.keys()) {
@@ -54,7 +54,6 @@ final class StreamsClients {
                 config.put(key, streams.given(key));
             }
         }
-        config.putIfAbsent(ProducerRules.REQUEST, REQUEST_OF_STREAMS);
         return config;
     }
 
