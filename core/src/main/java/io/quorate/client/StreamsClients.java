@@ -9,6 +9,7 @@ import java.util.Map;
 final class StreamsClients {
     static final List<String> PREFIXES = List.of(
             "producer.", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "admin.", "topic.");
+    static final String ISOLATION = "isolation.level";
 
     private static final int TRANSACTION_OF_STREAMS = 10_000;
     private static final String GUARANTEE = "processing.guarantee";
@@ -21,29 +22,54 @@ final class StreamsClients {
 
     static EffectiveConfig producer(EffectiveConfig streams) {
         Map<String, Object> config = shared(streams, ClientRole.PRODUCER);
+        own(streams, config, "producer.");
         config.putIfAbsent("linger.ms", 100);
         if (isExactlyOnce(streams)) {
             config.putIfAbsent(ProducerRules.DELIVERY, Integer.MAX_VALUE);
             config.putIfAbsent(ProducerRules.TRANSACTION, TRANSACTION_OF_STREAMS);
             config.put(ProducerRules.IDEMPOTENCE, true);
+            config.put(ProducerRules.TRANSACTIONAL_ID, "of the application");
+        } else if (streams.isUnreadable(GUARANTEE)) {
+            // Streams may replace it, so it is no reason for an error.
+            config.remove(ProducerRules.TRANSACTIONAL_ID);
         }
-        own(streams, config, "producer.");
+        // Streams always passes its own serializers to the constructor.
+        config.remove("key.serializer");
+        config.remove("value.serializer");
         return EffectiveConfig.of(ClientRole.PRODUCER, config);
     }
 
     static EffectiveConfig consumer(EffectiveConfig streams) {
+        Map<String, Object> config = anyConsumer(streams, "main.consumer.");
+        config.put(ConsumerRules.GROUP, "of the application");
+        config.remove("partition.assignment.strategy");
+        // Streams appends the number of the thread, which makes an empty id valid.
+        config.replace(ConsumerRules.INSTANCE, "", "-1");
+        if (StreamsRules.brokersAssignStandbys(streams) || streams.isUnreadable(ConsumerRules.PROTOCOL)) {
+            // With group.protocol=streams, the brokers control these.
+            config.remove("session.timeout.ms");
+            config.remove("heartbeat.interval.ms");
+        }
+        return EffectiveConfig.of(ClientRole.CONSUMER, config);
+    }
+
+    private static Map<String, Object> anyConsumer(EffectiveConfig streams, String prefix) {
         Map<String, Object> config = shared(streams, ClientRole.CONSUMER);
-        config.remove(ConsumerRules.PROTOCOL);
         config.putIfAbsent("auto.offset.reset", "earliest");
         config.putIfAbsent("max.poll.records", 1_000);
         own(streams, config, "consumer.");
-        own(streams, config, "main.consumer.");
-        // Streams sets these itself and warns whoever tries.
+        if (isExactlyOnce(streams)) {
+            // Streams does not guard this against the prefix of a single consumer.
+            config.put(ISOLATION, "read_committed");
+        }
+        own(streams, config, prefix);
+        // Streams sets these itself, whatever the user has set.
         config.put(ConsumerRules.AUTO_COMMIT, false);
         config.put("allow.auto.create.topics", false);
-        config.put("isolation.level", isExactlyOnce(streams) ? "read_committed" : "read_uncommitted");
-        config.put(ConsumerRules.GROUP, "of the application");
-        return EffectiveConfig.of(ClientRole.CONSUMER, config);
+        config.remove(ConsumerRules.PROTOCOL);
+        config.remove("key.deserializer");
+        config.remove("value.deserializer");
+        return config;
     }
 
     /** Streams passes on only what the user has set, and not the defaults that it declares, such as that of request.timeout.ms. */

@@ -204,10 +204,15 @@ final class Survivals {
         } else {
             suffers.add("the loss of an instance: another instance must first restore its state from the changelog");
         }
-        if (StreamsClients.isExactlyOnce(config)) {
+        if (!StreamsClients.isExactlyOnce(config)) {
+            suffers.add("a crash of an instance: records since the last commit are processed again");
+        } else if (StreamsClients.consumer(config)
+                .text(StreamsClients.ISOLATION)
+                .equals("read_committed")) {
             survives.add("any crash of an instance: read_committed consumers see each result exactly once");
         } else {
-            suffers.add("a crash of an instance: records since the last commit are processed again");
+            suffers.add("a crash of an instance: unless main.consumer.isolation.level is read_committed, records of"
+                    + " aborted transactions are processed too");
         }
     }
 

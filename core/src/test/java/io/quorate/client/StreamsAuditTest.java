@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cases in which the audit once disagreed with Kafka Streams. No client is created, so nothing connects to the addresses. */
 class StreamsAuditTest {
+    private static final String EXACTLY_ONCE = "processing.guarantee=exactly_once_v2;";
+
     @Test
     void theClientsHaveTheirOwnDefaultRequestTimeout() {
         AuditReport report = audit("delivery.timeout.ms=35000");
@@ -18,6 +22,46 @@ class StreamsAuditTest {
         assertThat(audit("delivery.timeout.ms=30000").errors())
                 .extracting(AuditFinding::rule)
                 .containsExactly("P04");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                EXACTLY_ONCE + "producer.enable.idempotence=false",
+                EXACTLY_ONCE + "producer.enable.idempotence=false;producer.transactional.id=mine",
+                EXACTLY_ONCE + "transactional.id=",
+                EXACTLY_ONCE + "producer.transactional.id=run-1234567890123",
+                "consumer.group.protocol=consumer;session.timeout.ms=30000",
+                "main.consumer.group.protocol=consumer;session.timeout.ms=30000",
+                "partition.assignment.strategy=org.apache.kafka.clients.consumer.RangeAssignor",
+                "value.serializer=no.such.Class;consumer.key.deserializer=no.such.Class",
+                "group.instance.id=",
+                "group.protocol=streams;heartbeat.interval.ms=50000"
+            })
+    void whatStreamsOverridesIsNotHeldAgainstIt(String settings) {
+        assertThat(audit(settings).findings()).extracting(AuditFinding::rule).containsOnly("S01");
+    }
+
+    @Test
+    void withoutExactlyOnceTheUserChoosesIdempotenceAndIsolation() {
+        EffectiveConfig streams = EffectiveConfig.of(
+                ClientRole.STREAMS, application("isolation.level=read_committed;producer.enable.idempotence=false"));
+
+        assertThat(StreamsClients.consumer(streams).text("isolation.level")).isEqualTo("read_committed");
+        assertThat(StreamsClients.producer(streams).isTrue("enable.idempotence"))
+                .isFalse();
+        assertThat(audit("isolation.level=committed").hasErrors()).isTrue();
+    }
+
+    @Test
+    void onlyThePrefixOfTheMainConsumerDefeatsTheIsolationOfExactlyOnce() {
+        assertThat(audit(EXACTLY_ONCE + "consumer.isolation.level=read_uncommitted")
+                        .describe())
+                .contains("each result exactly once");
+        assertThat(audit(EXACTLY_ONCE + "main.consumer.isolation.level=read_uncommitted")
+                        .describe())
+                .contains("aborted transactions")
+                .doesNotContain("each result exactly once");
     }
 
     private static AuditReport audit(String settings) {
