@@ -17,7 +17,7 @@ final class StreamsClients {
     private StreamsClients() {}
 
     static boolean isExactlyOnce(EffectiveConfig streams) {
-        return streams.text(GUARANTEE).equals("exactly_once_v2");
+        return streams.text(GUARANTEE).trim().equals("exactly_once_v2");
     }
 
     static EffectiveConfig producer(EffectiveConfig streams) {

@@ -2,6 +2,8 @@
 package io.quorate.client;
 
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigDef;
 
 /** Rules for Kafka Streams: S01, S02, and those of the clients inside. */
 final class StreamsRules {
@@ -11,8 +13,10 @@ final class StreamsRules {
             + " topics; add replicas to existing internal topics with a reassignment";
     private static final String STATE = "state.dir";
     private static final String GUARANTEE = "processing.guarantee";
-    private static final List<String> NUMBERS =
-            List.of(REPLICATION, STANDBY, "num.stream.threads", "commit.interval.ms", "max.warmup.replicas");
+    private static final String COMMIT = "commit.interval.ms";
+    private static final String WARMUP = "max.warmup.replicas";
+    private static final List<String> NUMBERS = List.of(REPLICATION, STANDBY, "num.stream.threads", COMMIT, WARMUP);
+    private static final Map<String, Integer> MINIMUMS = Map.of(COMMIT, 0, WARMUP, 1);
 
     private StreamsRules() {}
 
@@ -26,15 +30,15 @@ final class StreamsRules {
                     "Streams fails to start without it",
                     "Set it to the name of the application");
         }
-        for (String key : NUMBERS) {
-            if (config.isSupplied(key) && !config.text(key).strip().matches("-?[0-9]{1,18}")) {
-                context.report(
-                        "S02",
-                        Severity.ERROR,
-                        key,
-                        "it is not a number, so Streams fails to start",
-                        "Set it to a number");
-            }
+        numbers(context);
+        if (config.isSupplied(ConsumerRules.PROTOCOL)
+                && !config.text(ConsumerRules.PROTOCOL).trim().matches("(?i)classic|streams")) {
+            context.report(
+                    "S02",
+                    Severity.ERROR,
+                    ConsumerRules.PROTOCOL,
+                    "it is neither classic nor streams, so Streams fails to start",
+                    "Set it to the protocol that the application's group already uses; the default is classic");
         }
         replication(context);
         if (!hasStandbys(context) && brokersAssignStandbys(config)) {
@@ -66,6 +70,40 @@ final class StreamsRules {
         }
         guarantee(context);
         inner(context);
+    }
+
+    private static void numbers(AuditContext context) {
+        EffectiveConfig config = context.config();
+        for (String key : NUMBERS) {
+            if (config.isSupplied(key) && !isNumber(config, key)) {
+                context.report(
+                        "S02",
+                        Severity.ERROR,
+                        key,
+                        "it is not a number of the type that Streams expects, so Streams fails to start",
+                        key.equals(COMMIT) ? "Set it to a whole number" : "Set it to a 32-bit integer");
+            }
+        }
+        MINIMUMS.forEach((key, minimum) -> {
+            if (isNumber(config, key) && config.number(key) < minimum) {
+                context.report(
+                        "S02",
+                        Severity.ERROR,
+                        key,
+                        "it is less than " + minimum + ", so Streams fails to start",
+                        "Remove it to use the default");
+            }
+        });
+    }
+
+    /** This is false for a value that is missing or is filled in later. */
+    private static boolean isNumber(EffectiveConfig config, String key) {
+        try {
+            ConfigDef.Type type = key.equals(COMMIT) ? ConfigDef.Type.LONG : ConfigDef.Type.INT;
+            return ConfigDef.parseType(key, config.given(key), type) != null;
+        } catch (RuntimeException e) {
+            return false;
+        }
     }
 
     static boolean hasStandbys(AuditContext context) {
@@ -112,7 +150,7 @@ final class StreamsRules {
 
     private static void guarantee(AuditContext context) {
         EffectiveConfig config = context.config();
-        String guarantee = config.text(GUARANTEE);
+        String guarantee = config.text(GUARANTEE).trim();
         if (guarantee.equals("exactly_once") || guarantee.equals("exactly_once_beta")) {
             context.report(
                     "S01",
@@ -120,6 +158,13 @@ final class StreamsRules {
                     GUARANTEE,
                     "Streams 4.0 and later do not support this value and fail to start",
                     "Use exactly_once_v2");
+        } else if (config.isSupplied(GUARANTEE) && !guarantee.matches("at_least_once|exactly_once_v2")) {
+            context.report(
+                    "S02",
+                    Severity.ERROR,
+                    GUARANTEE,
+                    "Streams does not know this value, and fails to start",
+                    "Use at_least_once or exactly_once_v2, in lower case");
         } else if (context.goal() == ClientGoal.EXACTLY_ONCE && !guarantee.equals("exactly_once_v2")) {
             context.report(
                     "S01",

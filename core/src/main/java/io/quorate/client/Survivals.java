@@ -23,8 +23,12 @@ final class Survivals {
     static Survival of(AuditContext context) {
         Survivals said = new Survivals();
         EffectiveConfig config = context.config();
+        // No constructor of Kafka checks the settings of Streams here, so its refusals also come from other rules.
         boolean starts = context.findings().stream()
-                .noneMatch(finding -> finding.rule().startsWith("R") && finding.severity() == Severity.ERROR);
+                .filter(finding -> finding.severity() == Severity.ERROR)
+                .noneMatch(finding -> finding.rule().startsWith("R")
+                        || (config.role() == ClientRole.STREAMS
+                                && finding.reason().contains(" to start")));
         if (!starts) {
             return new Survival(List.of(), List.of("any use: the client fails to start with these settings"));
         }

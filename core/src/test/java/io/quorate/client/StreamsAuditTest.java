@@ -64,6 +64,34 @@ class StreamsAuditTest {
                 .doesNotContain("each result exactly once");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "processing.guarantee=EXACTLY_ONCE_V2",
+                "processing.guarantee=exactly_once",
+                "group.protocol=consumer",
+                "commit.interval.ms=-1",
+                "max.warmup.replicas=0",
+                "num.standby.replicas=3000000000",
+                EXACTLY_ONCE + "delivery.timeout.ms=30000"
+            })
+    void anApplicationThatDoesNotStartIsPromisedNothing(String settings) {
+        AuditReport report = audit(settings);
+
+        assertThat(report.errors()).hasSize(1);
+        assertThat(report.survival().survives()).isEmpty();
+    }
+
+    @Test
+    void valuesAreReadAsStreamsReadsThem() {
+        Map<String, Object> config = application("commit.interval.ms=9223372036854775807;num.stream.threads=+2");
+        assertThat(ClientAudit.of(ClientRole.STREAMS).audit(config).errors()).isEmpty();
+
+        config.remove("commit.interval.ms");
+        config.put("processing.guarantee", "exactly_once_v2 ");
+        assertThat(ClientAudit.of(ClientRole.STREAMS).audit(config).describe()).contains("each result exactly once");
+    }
+
     private static AuditReport audit(String settings) {
         return ClientAudit.of(ClientRole.STREAMS).audit(application(settings));
     }
