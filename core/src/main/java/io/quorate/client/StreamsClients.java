@@ -10,8 +10,8 @@ final class StreamsClients {
     static final List<String> PREFIXES = List.of(
             "producer.", "consumer.", "main.consumer.", "restore.consumer.", "global.consumer.", "admin.", "topic.");
     static final String ISOLATION = "isolation.level";
+    static final int TRANSACTION_OF_STREAMS = 10_000;
 
-    private static final int TRANSACTION_OF_STREAMS = 10_000;
     private static final String GUARANTEE = "processing.guarantee";
 
     private StreamsClients() {}

@@ -3,6 +3,7 @@ package io.quorate.client;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Rules for Kafka Streams: S01, S02, and those of the clients inside. */
@@ -15,6 +16,7 @@ final class StreamsRules {
     private static final String GUARANTEE = "processing.guarantee";
     private static final String COMMIT = "commit.interval.ms";
     private static final String WARMUP = "max.warmup.replicas";
+    private static final int COMMIT_OF_EXACTLY_ONCE = 100;
     private static final List<String> NUMBERS = List.of(REPLICATION, STANDBY, "num.stream.threads", COMMIT, WARMUP);
     private static final Map<String, Integer> MINIMUMS = Map.of(COMMIT, 0, WARMUP, 1);
 
@@ -69,6 +71,7 @@ final class StreamsRules {
                     "Use a directory on a persistent disk; move existing state there while the instance is stopped");
         }
         guarantee(context);
+        commitInterval(context);
         inner(context);
     }
 
@@ -172,6 +175,29 @@ final class StreamsRules {
                     GUARANTEE,
                     "after a crash, records are processed twice",
                     "Use exactly_once_v2");
+        }
+    }
+
+    /** StreamsConfig compares only the prefixed timeout, although the plain one also reaches the producer. */
+    private static void commitInterval(AuditContext context) {
+        EffectiveConfig config = context.config();
+        String key = "producer." + ProducerRules.TRANSACTION;
+        if (!StreamsClients.isExactlyOnce(config)
+                || Stream.of(COMMIT, key).anyMatch(one -> config.isSupplied(one) && !isNumber(config, one))) {
+            return;
+        }
+        long interval = config.isSupplied(COMMIT) ? config.number(COMMIT) : COMMIT_OF_EXACTLY_ONCE;
+        long timeout = config.isSupplied(key) ? config.number(key) : StreamsClients.TRANSACTION_OF_STREAMS;
+        if (interval > timeout) {
+            context.report(
+                    "S02",
+                    Severity.ERROR,
+                    COMMIT,
+                    seen(config, COMMIT, String.valueOf(COMMIT_OF_EXACTLY_ONCE)) + "it is more than " + key + "="
+                            + timeout + (config.isSupplied(key) ? "" : " (the default; only the prefixed key counts)")
+                            + ", so Streams with exactly_once_v2 fails to start",
+                    "Keep it well below the transaction timeout, or transactions expire before their commit: lower it,"
+                            + " or raise " + key + " within the brokers' transaction.max.timeout.ms");
         }
     }
 

@@ -92,6 +92,33 @@ class StreamsAuditTest {
         assertThat(ClientAudit.of(ClientRole.STREAMS).audit(config).describe()).contains("each result exactly once");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "commit.interval.ms=10001",
+                "commit.interval.ms=30000;transaction.timeout.ms=60000",
+                "producer.transaction.timeout.ms=99"
+            })
+    void exactlyOnceDoesNotStartWithACommitIntervalAboveThePrefixedTransactionTimeout(String settings) {
+        AuditReport report = audit(EXACTLY_ONCE + settings);
+
+        assertThat(report.errors()).extracting(AuditFinding::key).containsExactly("commit.interval.ms");
+        assertThat(report.survival().survives()).isEmpty();
+        assertThat(audit(settings).errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "commit.interval.ms=10000",
+                "commit.interval.ms=30000;producer.transaction.timeout.ms=60000",
+                "producer.transaction.timeout.ms=100",
+                "transaction.timeout.ms=99"
+            })
+    void exactlyOnceStartsWithACommitIntervalUpToThePrefixedTransactionTimeout(String settings) {
+        assertThat(audit(EXACTLY_ONCE + settings).errors()).isEmpty();
+    }
+
     private static AuditReport audit(String settings) {
         return ClientAudit.of(ClientRole.STREAMS).audit(application(settings));
     }
