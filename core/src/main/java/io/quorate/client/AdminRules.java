@@ -17,7 +17,8 @@ final class AdminRules {
                     "one unresponsive broker delays a poll for that long",
                     "Use 10000, and a dedicated admin client for monitoring");
         }
-        if (config.number(API) < config.number(ProducerRules.REQUEST)) {
+        // The client raises its default to request.timeout.ms, and refuses only a value that was set.
+        if (config.isSupplied(API) && config.number(API) < config.number(ProducerRules.REQUEST)) {
             context.report(
                     "A02",
                     Severity.ERROR,

@@ -53,6 +53,20 @@ final class StreamsClients {
         return EffectiveConfig.of(ClientRole.CONSUMER, config);
     }
 
+    static EffectiveConfig restoreConsumer(EffectiveConfig streams) {
+        Map<String, Object> config = anyConsumer(streams, "restore.consumer.");
+        config.remove(ConsumerRules.GROUP);
+        config.remove(ConsumerRules.INSTANCE);
+        config.put("auto.offset.reset", "none");
+        return EffectiveConfig.of(ClientRole.CONSUMER, config);
+    }
+
+    static EffectiveConfig admin(EffectiveConfig streams) {
+        Map<String, Object> config = shared(streams, ClientRole.ADMIN);
+        own(streams, config, "admin.");
+        return EffectiveConfig.of(ClientRole.ADMIN, config);
+    }
+
     private static Map<String, Object> anyConsumer(EffectiveConfig streams, String prefix) {
         Map<String, Object> config = shared(streams, ClientRole.CONSUMER);
         config.putIfAbsent("auto.offset.reset", "earliest");

@@ -212,5 +212,16 @@ final class StreamsRules {
         CommonRules.check(consumer);
         ServiceRules.check(consumer);
         Refusals.check(consumer);
+        // These two mostly inherit their settings, and the same refusals need not be repeated. The global consumer is
+        // left out, because only a topology with a global store creates it.
+        EffectiveConfig restore = StreamsClients.restoreConsumer(context.config());
+        if (!consumer.config().refusals().containsAll(restore.refusals())) {
+            Refusals.check(context.inner(restore, "restore.consumer."));
+        }
+        AuditContext admin = context.inner(StreamsClients.admin(context.config()), "admin.");
+        AdminRules.check(admin);
+        if (!context.config().refusals().containsAll(admin.config().refusals())) {
+            Refusals.check(admin);
+        }
     }
 }

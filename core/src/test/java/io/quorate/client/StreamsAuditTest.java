@@ -119,6 +119,26 @@ class StreamsAuditTest {
         assertThat(audit(EXACTLY_ONCE + settings).errors()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "default.api.timeout.ms=10000",
+                "admin.request.timeout.ms=soon",
+                "restore.consumer.max.poll.records=0",
+                "consumer.max.poll.records=0"
+            })
+    void aRefusalOfTheAdminClientOrOfAConsumerIsReportedOnce(String settings) {
+        assertThat(audit(settings).errors()).hasSize(1);
+    }
+
+    @Test
+    void anAdminClientRaisesItsDefaultApiTimeoutToTheRequestTimeout() {
+        Map<String, Object> config = application("request.timeout.ms=70000");
+
+        assertThat(ClientAudit.of(ClientRole.STREAMS).audit(config).errors()).isEmpty();
+        assertThat(ClientAudit.of(ClientRole.ADMIN).audit(config).errors()).isEmpty();
+    }
+
     private static AuditReport audit(String settings) {
         return ClientAudit.of(ClientRole.STREAMS).audit(application(settings));
     }
