@@ -18,7 +18,9 @@ final class AdminRules {
                     "Use 10000, and a dedicated admin client for monitoring");
         }
         // The client raises its default to request.timeout.ms, and refuses only a value that was set.
-        if (config.isSupplied(API) && config.number(API) < config.number(ProducerRules.REQUEST)) {
+        if (config.isSupplied(API)
+                && !config.isUnreadable(ProducerRules.REQUEST)
+                && config.number(API) < config.number(ProducerRules.REQUEST)) {
             context.report(
                     "A02",
                     Severity.ERROR,

@@ -136,7 +136,7 @@ final class ConsumerRules {
         long session = config.number(SESSION);
         long heartbeat = config.number(HEARTBEAT);
         if (isClassic(config)) {
-            if (heartbeat >= session) {
+            if (heartbeat >= session && !config.isUnreadable(SESSION)) {
                 context.report(
                         "G06",
                         Severity.ERROR,
@@ -187,7 +187,8 @@ final class ConsumerRules {
 
     private static void fetching(AuditContext context) {
         EffectiveConfig config = context.config();
-        if (config.number(FETCH_WAIT) >= config.number(ProducerRules.REQUEST)) {
+        if (!config.isUnreadable(ProducerRules.REQUEST)
+                && config.number(FETCH_WAIT) >= config.number(ProducerRules.REQUEST)) {
             context.report(
                     "G08",
                     Severity.ERROR,

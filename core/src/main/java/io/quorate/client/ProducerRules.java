@@ -100,7 +100,8 @@ final class ProducerRules {
         long delivery = config.number(DELIVERY);
         long request = config.number(REQUEST);
         long linger = config.number(LINGER);
-        if (config.isSupplied(DELIVERY) && delivery < Math.min(Integer.MAX_VALUE, linger + request)) {
+        boolean known = !config.isUnreadable(REQUEST) && !config.isUnreadable(LINGER);
+        if (known && config.isSupplied(DELIVERY) && delivery < Math.min(Integer.MAX_VALUE, linger + request)) {
             context.report(
                     "P04",
                     Severity.ERROR,

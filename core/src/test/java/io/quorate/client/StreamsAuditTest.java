@@ -139,6 +139,29 @@ class StreamsAuditTest {
         assertThat(ClientAudit.of(ClientRole.ADMIN).audit(config).errors()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                EXACTLY_ONCE + "commit.interval.ms=30000;producer.transaction.timeout.ms=${env:VALUE}",
+                EXACTLY_ONCE + "commit.interval.ms=${env:VALUE};producer.transaction.timeout.ms=50",
+                "processing.guarantee=${env:VALUE};commit.interval.ms=30000",
+                "processing.guarantee=${env:VALUE};enable.idempotence=false;transactional.id=mine",
+                "group.protocol=${env:VALUE};max.warmup.replicas=${env:VALUE}",
+                "request.timeout.ms=${env:VALUE};delivery.timeout.ms=20000",
+                "request.timeout.ms=${env:VALUE};default.api.timeout.ms=20000",
+                "request.timeout.ms=${env:VALUE};fetch.max.wait.ms=35000",
+                "linger.ms=${env:VALUE};delivery.timeout.ms=30000",
+                "session.timeout.ms=${env:VALUE};heartbeat.interval.ms=50000"
+            })
+    void aValueThatIsFilledInLaterCausesNoError(String settings) {
+        Map<String, Object> withPlaceholders = application(settings);
+        withPlaceholders.replaceAll((key, value) -> value.equals("${env:VALUE}") ? new Placeholder("${VALUE}") : value);
+
+        assertThat(ClientAudit.of(ClientRole.STREAMS).audit(withPlaceholders).errors())
+                .isEmpty();
+        assertThat(audit("config.providers=env;" + settings).errors()).isEmpty();
+    }
+
     private static AuditReport audit(String settings) {
         return ClientAudit.of(ClientRole.STREAMS).audit(application(settings));
     }
