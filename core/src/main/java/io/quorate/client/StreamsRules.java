@@ -3,6 +3,7 @@ package io.quorate.client;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 
@@ -19,6 +20,8 @@ final class StreamsRules {
     private static final int COMMIT_OF_EXACTLY_ONCE = 100;
     private static final List<String> NUMBERS = List.of(REPLICATION, STANDBY, "num.stream.threads", COMMIT, WARMUP);
     private static final Map<String, Integer> MINIMUMS = Map.of(COMMIT, 0, WARMUP, 1);
+    /** Every error of these rules is a setting that Streams or one of its clients refuses. */
+    private static final Set<String> RULES_OF_REFUSED_SETTINGS = Set.of("S02", "P04", "G06", "A02");
 
     private StreamsRules() {}
 
@@ -109,6 +112,15 @@ final class StreamsRules {
         }
     }
 
+    /** Whether an error of a rule other than the R rules means that Streams does not start. */
+    static boolean preventsStart(AuditFinding error, EffectiveConfig config) {
+        return RULES_OF_REFUSED_SETTINGS.contains(error.rule()) || hasRemovedGuarantee(config);
+    }
+
+    private static boolean hasRemovedGuarantee(EffectiveConfig config) {
+        return config.text(GUARANTEE).trim().matches("exactly_once|exactly_once_beta");
+    }
+
     static boolean hasStandbys(AuditContext context) {
         return brokersAssignStandbys(context.config())
                 ? context.audit()
@@ -154,7 +166,7 @@ final class StreamsRules {
     private static void guarantee(AuditContext context) {
         EffectiveConfig config = context.config();
         String guarantee = config.text(GUARANTEE).trim();
-        if (guarantee.equals("exactly_once") || guarantee.equals("exactly_once_beta")) {
+        if (hasRemovedGuarantee(config)) {
             context.report(
                     "S01",
                     Severity.ERROR,

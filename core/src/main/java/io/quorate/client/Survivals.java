@@ -27,8 +27,7 @@ final class Survivals {
         boolean starts = context.findings().stream()
                 .filter(finding -> finding.severity() == Severity.ERROR)
                 .noneMatch(finding -> finding.rule().startsWith("R")
-                        || (config.role() == ClientRole.STREAMS
-                                && finding.reason().contains(" to start")));
+                        || (config.role() == ClientRole.STREAMS && StreamsRules.preventsStart(finding, config)));
         if (!starts) {
             return new Survival(List.of(), List.of("any use: the client fails to start with these settings"));
         }
