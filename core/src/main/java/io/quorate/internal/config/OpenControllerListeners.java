@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,14 +37,14 @@ public final class OpenControllerListeners {
     private OpenControllerListeners() {}
 
     /**
-     * Returns the names of the open controller listeners, in upper case.
+     * Returns the names of the open controller listeners, in upper case and sorted.
      *
      * @param settingsOfNodes the settings of each known node of one cluster; dedicated controllers may be missing
      */
-    public static SortedSet<String> find(Collection<Map<String, String>> settingsOfNodes) {
+    public static Set<String> find(Collection<Map<String, String>> settingsOfNodes) {
         List<NodeListeners> nodes =
                 settingsOfNodes.stream().map(NodeListeners::new).toList();
-        SortedSet<String> open = new TreeSet<>();
+        Set<String> open = new TreeSet<>();
         if (nodes.stream().allMatch(node -> node.brokerListeners().isEmpty())
                 || !nodes.stream().allMatch(NodeListeners::authenticatesOnEveryBrokerListener)) {
             return open;
