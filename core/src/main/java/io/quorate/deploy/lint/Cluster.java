@@ -90,7 +90,7 @@ record Cluster(
             return false;
         }
         if (node.usesZooKeeper()) {
-            return !ZooKeepers.areAmong(node, found);
+            return !ZooKeepers.areAmong(node, found) || ZooKeepers.mayHaveOtherMembers(node, found);
         }
         return Voter.of(node).stream()
                 .filter(voter -> !ids.contains(voter.id()) && !here.contains(voter.host()))

@@ -2,18 +2,30 @@
 package io.quorate.deploy.lint;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** ZooKeeper beside Kafka: K33. */
 final class ZooKeepers implements Rules {
     private static final String CONNECT = "zookeeper.connect";
     /** With which images of ZooKeeper name the ensemble: confluentinc/cp-zookeeper, zookeeper, bitnami/zookeeper. */
     private static final Set<String> ENSEMBLE = Set.of("ZOOKEEPER_SERVERS", "ZOO_SERVERS");
+
+    private static final List<String> IMAGES =
+            List.of("library/zookeeper", "confluentinc/cp-zookeeper", "bitnami/zookeeper", "bitnamilegacy/zookeeper");
+    /** The keys of a service that can name the ensemble in a way that is not read here. */
+    private static final List<String> OWN_SETUP =
+            List.of("build", "command", "entrypoint", "env_file", "extends", "configs", "volumes_from");
+    /** Matches a mount of ZooKeeper's configuration file, or of its directory. */
+    private static final Pattern CONFIGURATION =
+            Pattern.compile("\\.cfg|zookeeper\\.properties|(/conf|/etc/kafka)/?(:|$)");
 
     /** The services of Compose that a node names, by host; without those that are not in its file. */
     private static Map<String, Yaml> services(KafkaNode node, Manifests found) {
@@ -55,6 +67,38 @@ final class ZooKeepers implements Rules {
                 .anyMatch(ENSEMBLE::contains);
     }
 
+    /** Whether a service has a known image and leaves the configuration to it, so that its variables show whether it is in an ensemble. */
+    private static boolean isUnderstood(Yaml service) {
+        ImageName image = ImageName.of(service.at("image").textOr(""));
+        // The official image has no owner in its name, so isOf would match everybody's image of that name.
+        return (image.repository().equals("zookeeper") || IMAGES.stream().anyMatch(image::isOf))
+                && OWN_SETUP.stream().allMatch(key -> service.at(key).isMissing())
+                && !ComposeMerge.pairs(service.at("environment"))
+                        .at("ZOO_CFG_EXTRA")
+                        .textOr("")
+                        .contains("server.")
+                && service.at("volumes").items().stream()
+                        .map(volume -> volume.textOr(volume.at("target").textOr("")))
+                        .noneMatch(CONFIGURATION.asPredicate());
+    }
+
+    /**
+     * Whether a node's ZooKeeper may form an ensemble, in a way that is not understood, with a service of the same image that only other
+     * brokers list. Those brokers may then be in the node's cluster.
+     */
+    static boolean mayHaveOtherMembers(KafkaNode node, Manifests found) {
+        Collection<Yaml> listed = services(node, found).values();
+        Set<String> images = listed.stream()
+                .filter(service -> !knowsOthers(service) && !isUnderstood(service))
+                .map(service -> service.at("image").textOr(""))
+                .collect(Collectors.toSet());
+        return found.nodes.stream()
+                .filter(other -> !images.isEmpty() && other.project.equals(node.project))
+                .flatMap(other -> services(other, found).values().stream())
+                .anyMatch(service -> !listed.contains(service)
+                        && images.contains(service.at("image").textOr("")));
+    }
+
     /** Whether all ZooKeepers of a node are started by the same file, or by the image itself. */
     static boolean areAmong(KafkaNode node, Manifests found) {
         List<String> hosts = hosts(node);
@@ -69,7 +113,7 @@ final class ZooKeepers implements Rules {
             Map<String, Yaml> services = services(node, cluster.found());
             List<String> alone = services.entrySet().stream()
                     .filter(entry -> !knowsOthers(entry.getValue()))
-                    .filter(entry -> entry.getValue().at("image").textOr("").contains("zookeeper"))
+                    .filter(entry -> isUnderstood(entry.getValue()))
                     .map(Map.Entry::getKey)
                     .toList();
             if (alone.size() > 1) {
