@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Who a node is: K01, K31, and what a node needs to start at all, K04. */
 final class IdentityRules implements Rules {
@@ -16,6 +17,7 @@ final class IdentityRules implements Rules {
         Map<String, KafkaNode> seen = new HashMap<>();
         for (KafkaNode node : cluster.nodes()) {
             id(node, seen, findings);
+            differentIds(node, findings);
             boolean inContainer = node.origin == KafkaNode.Origin.COMPOSE || node.origin == KafkaNode.Origin.KUBERNETES;
             if (inContainer) {
                 needed(node, findings);
@@ -61,6 +63,24 @@ final class IdentityRules implements Rules {
                     node.name + " and " + other.name + " both have " + key + "=" + id.get()
                             + ": brokers and controllers share one id space",
                     "Give each node its own id");
+        }
+    }
+
+    private static void differentIds(KafkaNode node, Findings findings) {
+        OptionalInt nodeId = node.number("node.id");
+        OptionalInt brokerId = node.number("broker.id");
+        // Kafka compares them since release 3.1, and some images take an id from a command instead of its variable.
+        boolean areCompared = node.getsAsWritten("node.id", "broker.id")
+                && node.image.kafka().filter(kafka -> kafka.isBefore(3, 1)).isEmpty()
+                && node.variables.keySet().stream().noneMatch(name -> name.endsWith("_ID_COMMAND"));
+        if (areCompared && nodeId.isPresent() && brokerId.isPresent() && !nodeId.equals(brokerId)) {
+            findings.error(
+                    LintRule.K01,
+                    node,
+                    "broker.id",
+                    "node.id is " + nodeId.getAsInt() + ", but broker.id is " + brokerId.getAsInt()
+                            + ": Kafka does not start",
+                    "Set both to the same id; an existing node must keep the one in its meta.properties");
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -46,6 +47,9 @@ final class KafkaNode {
 
     /** Whether every {@code envFrom} and {@code env_file} was read. */
     boolean hasAllVariables = true;
+
+    /** Whether a start script or an init container edits its properties, or unsets variables. */
+    boolean isEditedByScript;
 
     /** What kind of file it comes from. */
     enum Origin {
@@ -100,6 +104,32 @@ final class KafkaNode {
         return isComplete && !isSet(key);
     }
 
+    /**
+     * Whether Kafka is known to get these properties as the files have them. Scripts, unknown images and Strimzi's operator may replace or
+     * drop any of them. An image's entry point may do so with its own defaults and with a mounted file, so only its variables count.
+     */
+    boolean getsAsWritten(String... keys) {
+        return isComplete
+                && hasAllVariables
+                && !isEditedByScript
+                && origin != Origin.STRIMZI
+                && Arrays.stream(keys).allMatch(key -> isWrittenOut(key) && (!stockEntryPoint || hasVariableFor(key)));
+    }
+
+    private boolean isWrittenOut(String key) {
+        Setting setting = settings.get(key);
+        return setting != null
+                && !setting.ofImage()
+                && setting.value()
+                        .flatMap(Commands::literal)
+                        .filter(text -> !text.isEmpty())
+                        .isPresent();
+    }
+
+    private boolean hasVariableFor(String key) {
+        return variables.keySet().stream().map(image::property).anyMatch(Optional.of(key)::equals);
+    }
+
     /** How a number that counts came to be, for example "x is not set, so 3". */
     String says(String key, int number) {
         return says(List.of(key), number);
@@ -141,7 +171,10 @@ final class KafkaNode {
         return isSet("zookeeper.connect") && !isSet("process.roles");
     }
 
-    /** Listeners by name. */
+    /**
+     * Listeners by name, in upper case, as Kafka reads them. It takes {@code controller.listener.names} as written, so only a name in
+     * upper case there matches one of these.
+     */
     Map<String, Address> listeners(String key) {
         Map<String, Address> found = new LinkedHashMap<>();
         for (String text : list(key)) {
@@ -149,7 +182,7 @@ final class KafkaNode {
             int colon = text.lastIndexOf(':');
             if (scheme > 0 && colon > scheme + 2) {
                 found.put(
-                        text.substring(0, scheme),
+                        normalized(text.substring(0, scheme)),
                         new Address(text.substring(scheme + 3, colon), text.substring(colon + 1)));
             }
         }
@@ -160,9 +193,14 @@ final class KafkaNode {
         Map<String, String> found = new LinkedHashMap<>();
         for (String text : list("listener.security.protocol.map")) {
             String[] parts = text.split(":", 2);
-            found.put(parts[0], parts.length > 1 ? parts[1] : "");
+            found.put(normalized(parts[0]), parts.length > 1 ? normalized(parts[1]) : "");
         }
         return found;
+    }
+
+    /** A listener name or a protocol as Kafka compares it. A reference stays as it is, so that it still equals itself elsewhere. */
+    static String normalized(String name) {
+        return name.contains("$") ? name.strip() : name.strip().toUpperCase(Locale.ROOT);
     }
 
     String protocol(String listener) {
@@ -173,6 +211,7 @@ final class KafkaNode {
     String interBrokerListener() {
         return value("inter.broker.listener.name")
                 .or(() -> value("security.inter.broker.protocol"))
+                .map(KafkaNode::normalized)
                 .orElse("PLAINTEXT");
     }
 

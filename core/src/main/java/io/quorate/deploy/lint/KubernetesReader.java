@@ -133,6 +133,7 @@ final class KubernetesReader {
         found.expansion.node(node, container.place());
         node.isComplete &= variables.hasAll;
         node.hasAllVariables = variables.hasAll;
+        node.isEditedByScript |= Commands.editsSettings(initWords(workload));
         Commands.ordinalOffset(words)
                 .ifPresent(id -> node.settings.put(
                         id.getKey(),

@@ -23,6 +23,7 @@ final class NodeSettings {
      */
     static void fill(KafkaNode node, String words, Optional<Map<String, Setting>> mounted) {
         node.stockEntryPoint = !Commands.startsKafka(words);
+        node.isEditedByScript = Commands.editsSettings(words) || words.contains("unset ");
         Commands.exported(words)
                 .forEach((name, value) ->
                         node.variables.put(name, new Setting(name, Commands.literal(value), node.place)));

@@ -64,7 +64,9 @@ final class QuorumRules implements Rules {
         boolean complete = canBeRead(node, findings);
         List<Voter> voters = Voter.of(node);
         Set<String> ids = voters.stream().map(Voter::id).collect(Collectors.toCollection(TreeSet::new));
-        Optional<String> own = node.value("node.id").filter(QuorumRules::isNumber);
+        // Kafka takes broker.id if there is no node.id.
+        String idKey = !node.isSet("node.id") && node.getsAsWritten("broker.id") ? "broker.id" : "node.id";
+        Optional<String> own = node.value(idKey).filter(QuorumRules::isNumber);
         if (!complete || voters.isEmpty()) {
             return;
         }

@@ -18,7 +18,9 @@ class DurabilityRulesTest {
     /** Two brokers, and a controller that is none. */
     private static EditedFile twoBrokers() {
         return EditedFile.compose()
-                .with("KAFKA_NODE_ID: 3", "KAFKA_NODE_ID: 3\n      KAFKA_PROCESS_ROLES: controller")
+                .with(
+                        "KAFKA_NODE_ID: 3",
+                        "KAFKA_NODE_ID: 3\n      KAFKA_PROCESS_ROLES: controller\n      KAFKA_LISTENERS: CONTROLLER://:9093")
                 .without("      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-3:9092,HOST://localhost:29094\n")
                 .with(REPLICAS, "KAFKA_DEFAULT_REPLICATION_FACTOR: 2")
                 .with(MIN_ISR, "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 2\n" + OTHERS);
