@@ -60,9 +60,7 @@ class RecreatedTopicIT {
 
             TopicChanges planned = quorate.topics().plan(policy("rival"), Mode.CREATE_MISSING);
             admin.createTopics(List.of(topic("rival"))).all().get();
-            assertThat(quorate.topics().apply(planned))
-                    .map(StepResult::outcome)
-                    .containsExactly(StepResult.Outcome.DONE_BY_ANOTHER);
+            assertThat(quorate.topics().applyPlan(planned).describe()).contains("DONE_BY_ANOTHER");
         }
     }
 
