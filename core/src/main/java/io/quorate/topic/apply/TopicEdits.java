@@ -2,6 +2,7 @@
 package io.quorate.topic.apply;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.resilience4j.core.IntervalFunction;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
@@ -44,7 +45,9 @@ final class TopicEdits {
             "the controller says that it exists. It may be marked for deletion, which with"
                     + " ZooKeeper cannot finish while a broker with one of its replicas is down";
 
-    private static final Duration CREATION_INTERVAL = Duration.ofMillis(200);
+    /** Starts short, because the topic of a rival client is visible within milliseconds. */
+    private static final IntervalFunction CREATION_BACKOFF =
+            IntervalFunction.ofExponentialBackoff(Duration.ofMillis(10), 2, Duration.ofMillis(500));
 
     private final AdminCalls calls;
     private final TopicLookup lookup;
@@ -75,7 +78,7 @@ final class TopicEdits {
         refuseInternal("create", name, "the brokers create it with the settings that they need");
         // With ZooKeeper, the controller says that a topic exists until its deletion has ended, so the creation is
         // repeated.
-        Poller.Result<Creation> attempts = Poller.every(CREATION_INTERVAL, Time.system())
+        Poller.Result<Creation> attempts = Poller.withBackoff(CREATION_BACKOFF, Time.system())
                 .timeout(calls.callTimeout())
                 .until(
                         "topic " + name,
