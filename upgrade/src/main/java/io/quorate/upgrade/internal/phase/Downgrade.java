@@ -37,12 +37,21 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The rollback to the previous release and settings, as far as there is one. */
+/**
+ * Decides which rollback of an upgrade or a restart is still possible, and performs it when the operator calls {@code rollBack}. The static
+ * methods only decide. They also serve {@code RunOpening}, which refuses an impossible rollback, and the revert of a failed node.
+ *
+ * <p>A plan holds two rollbacks. The one before the finalization restarts the changed nodes with their previous release and settings. The
+ * one after it, if there is one, first lowers feature levels and waits for metadata snapshots. The plan alone cannot decide: levels may
+ * have been raised since it was made, and a plan that was made on upgraded nodes does not know their previous release. A wrong choice would
+ * install a release that cannot read the cluster's metadata.
+ */
 public final class Downgrade {
-    /** Under which name the journal keeps what nodes ran before. */
+    /** The key under which the run's first journal record holds the release that the nodes ran before the run. */
     public static final String BACK = "back";
 
-    private static final String SNAPSHOT = "snapshot";
+    /** The journal key of the wait for metadata snapshots. */
+    private static final String SNAPSHOT_WAIT_KEY = "snapshot";
 
     private final RunContext context;
     private final Verifier verifier;
@@ -52,49 +61,68 @@ public final class Downgrade {
         this.verifier = verifier;
     }
 
-    /** The rollback that is possible now: something irreversible may have been done since the plan was made. */
+    /**
+     * Returns the rollback that is possible now, or the reasons why there is none. Something irreversible may have been done since the plan
+     * was made.
+     *
+     * @param state the cluster; empty if it could not be read, in which case the plan and the journal decide
+     */
     public static Rollback available(UpgradePlan plan, RunJournal journal, Optional<ClusterState> state) {
-        int level = state.flatMap(seen -> seen.features().value())
+        int metadataVersion = state.flatMap(observed -> observed.features().value())
                 .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
                 .orElse(0);
-        if (highestCoveredLevel(plan, journal)
-                .filter(highest -> level > highest)
+        // Another plan or an operator has raised metadata.version beyond what this plan can roll back.
+        if (highestCoveredMetadataVersion(plan, journal)
+                .filter(highest -> metadataVersion > highest)
                 .isPresent()) {
-            return new Rollback.Refused(List.of("metadata.version was raised to " + level
+            return new Rollback.Refused(List.of("metadata.version was raised to " + metadataVersion
                     + " outside this plan, so the previous release may not start. Plan a downgrade to check that."));
         }
-        boolean raised = state.filter(seen -> plan.finalization().stream().anyMatch(step -> isRaised(step, seen)))
+        // A level that was raised outside this run counts as a finalization too.
+        boolean isAnyLevelRaised = state.filter(observed -> plan.finalization().stream().anyMatch(step -> isRaised(step, observed)))
                 .isPresent();
-        if (!raised && !hasBegunFinalization(journal)) {
+        if (!isAnyLevelRaised && !hasBegunFinalization(journal)) {
             return before(plan, journal);
         }
-        Rollback after = plan.rollbackAfterFinalization();
-        return after.isPossible() && !leadsToJournaledRelease(after, journal)
+        // The steps after a finalization lower the levels for one release, which must be the one in the journal.
+        Rollback afterFinalization = plan.rollbackAfterFinalization();
+        return afterFinalization.isPossible() && !leadsToJournaledRelease(afterFinalization, journal)
                 ? new Rollback.Refused(List.of(
                         "This plan was made after nodes had been upgraded, so it does not know which feature levels "
                                 + journal.begun(BACK)
                                 + " needs. Roll back with the plan that started the run."))
-                : after;
+                : afterFinalization;
     }
 
-    /** The level of a release that is newer than Quorate is raised by a second plan, which the first one's rollback does not cover. */
-    private static Optional<Integer> highestCoveredLevel(UpgradePlan plan, RunJournal journal) {
+    /**
+     * Returns the highest {@code metadata.version} from which this plan can roll back. It is empty if the limit is unknown, or if the
+     * rollback does not change the release line. The limit is the first of these that is known: the level that the plan finalizes, the
+     * highest level that the previous release supports, and the level from which this run began to raise the feature.
+     *
+     * <p>A target that is newer than Quorate needs this limit: a second plan raises its level, and the first plan's rollback does not cover
+     * that.
+     */
+    private static Optional<Integer> highestCoveredMetadataVersion(UpgradePlan plan, RunJournal journal) {
         String feature = ReleaseTable.METADATA_VERSION;
-        Optional<ReleaseLine> previous =
+        Optional<ReleaseLine> previousLine =
                 roll(plan.rollbackBeforeFinalization()).flatMap(Roll::version).map(KafkaVersion::line);
-        if (previous.isEmpty() || previous.equals(plan.request().target().map(KafkaVersion::line))) {
+        if (previousLine.isEmpty() || previousLine.equals(plan.request().target().map(KafkaVersion::line))) {
             return Optional.empty();
         }
         return plan.finalization().stream()
                 .filter(step -> step.feature().equals(feature))
                 .map(FinalizationStep::toLevel)
                 .findFirst()
-                .or(() -> previous.flatMap(ReleaseTable.builtIn()::release).map(facts -> facts.maxLevel(feature)))
+                .or(() -> previousLine.flatMap(ReleaseTable.builtIn()::release).map(facts -> facts.maxLevel(feature)))
                 .or(() -> journal.intent(Action.FEATURE, feature)
                         .map(values -> values.get("from"))
                         .map(Integer::valueOf));
     }
 
+    /**
+     * Whether the journal has an intent to change a feature level or, with ZooKeeper, to stop a broker for the new protocol version. The
+     * intent is enough, because the action may have taken effect without its result being recorded.
+     */
     public static boolean hasBegunFinalization(RunJournal journal) {
         return journal.hasBegun(Action.FEATURE)
                 || journal.touched().stream()
@@ -102,11 +130,16 @@ public final class Downgrade {
                                 Action.STOP, RunJournal.restartKey(Roll.Purpose.PROTOCOL.name(), node)));
     }
 
-    /** A plan that was made again on an upgraded cluster does not know what nodes ran before; the journal does. */
+    /**
+     * Returns the rollback of a run that has not been finalized. That is normally the plan's own. But a plan that was made again on
+     * upgraded nodes does not know their previous release, so the undo roll is then built from the release in the journal.
+     */
     static Rollback before(UpgradePlan plan, RunJournal journal) {
         Rollback planned = plan.rollbackBeforeFinalization();
         boolean changesSettingsOnly =
                 plan.request().target().isEmpty() && plan.request().changesSettings();
+        // The plan's answer stands if it has no waves to reuse, if it agrees with the journal, or if there is neither a
+        // journaled release nor a mere change of settings to undo.
         if (plan.rolls().isEmpty()
                 || (planned.isPossible() && leadsToJournaledRelease(planned, journal))
                 || (journal.begun(BACK).isEmpty() && !changesSettingsOnly)) {
@@ -119,14 +152,15 @@ public final class Downgrade {
                 plan.rolls().get(0).waves()))));
     }
 
+    /** Whether the rollback installs the previous release that the journal names; also true if the journal names none. */
     private static boolean leadsToJournaledRelease(Rollback rollback, RunJournal journal) {
-        String back = journal.begun(BACK);
-        return back.isEmpty() || roll(rollback).flatMap(Roll::version).equals(Optional.of(KafkaVersion.of(back)));
+        String previousRelease = journal.begun(BACK);
+        return previousRelease.isEmpty() || roll(rollback).flatMap(Roll::version).equals(Optional.of(KafkaVersion.of(previousRelease)));
     }
 
-    /** The pass over the nodes of a rollback, if it is possible. */
-    public static Optional<Roll> roll(Rollback way) {
-        return way instanceof Rollback.Possible possible
+    /** Returns the roll of a rollback that restarts the nodes; empty if the rollback is refused or has no such step. */
+    public static Optional<Roll> roll(Rollback rollback) {
+        return rollback instanceof Rollback.Possible possible
                 ? possible.steps().stream()
                         .filter(RollbackStep.RollBack.class::isInstance)
                         .map(step -> ((RollbackStep.RollBack) step).roll())
@@ -141,24 +175,31 @@ public final class Downgrade {
                 .orElse(false);
     }
 
-    /** Comes before every required read of a rollback, because the run may have broken the quorum, or the listener that those reads use. */
+    /**
+     * Rolls back the nodes whose change has broken the quorum or locked the run's client out. This must come before every read that a
+     * rollback requires, because those reads may need the quorum or the broken listener. Does nothing in a start or a finalization, or once
+     * a finalization or a migration has begun.
+     */
     void restoreLockedNodes() {
         RunJournal journal = context.journal();
         if (journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
                 && !hasBegunFinalization(journal)
                 && !journal.hasBegun(Action.MIGRATION)) {
-            roll(before(context.plan(), journal)).ifPresent(back -> {
-                NodeRoller.restoreQuorum(context, back, verifier, () -> requirePossible(back));
-                NodeRoller.restoreLockedNodes(context, back, verifier);
+            roll(before(context.plan(), journal)).ifPresent(undoRoll -> {
+                NodeRoller.restoreQuorum(context, undoRoll, verifier, () -> requireSafeWithoutQuorum(undoRoll));
+                NodeRoller.restoreLockedNodes(context, undoRoll, verifier);
             });
         }
     }
 
-    /** Brokers report the feature levels and their configs without a quorum. */
-    private void requirePossible(Roll back) {
+    /**
+     * Ends the run before a controller is rolled back without a quorum, if the previous release might not start or a broker would delete
+     * records. Both can be checked then, because brokers report the feature levels and their configs without a quorum.
+     */
+    private void requireSafeWithoutQuorum(Roll undoRoll) {
         if (context.plan().request().target().isPresent()) {
             ClusterState state =
-                    new RequiredReads(context).state("the finalized features", seen -> List.of(seen.features()));
+                    new RequiredReads(context).state("the finalized features", observed -> List.of(observed.features()));
             if (!available(context.plan(), context.journal(), Optional.of(state))
                     .equals(before(context.plan(), context.journal()))) {
                 throw new RunStoppedException(
@@ -166,43 +207,46 @@ public final class Downgrade {
                         "There is no active controller, and feature levels were raised outside this run, so the previous release may not start. Restore the controllers' settings by hand.");
             }
         }
-        new RollbackRetention(context, back).require();
+        new RollbackRetention(context, undoRoll).require();
     }
 
+    /** Performs the rollback that is possible now, or ends the run if there is none. */
     void run() {
-        // A cluster cannot respond without the node that this run left down. Then the journal decides.
+        // The cluster may be unable to respond without a node that this run left down. In that case the read is tried
+        // only once, and if it fails, the journal decides which rollback applies.
         Optional<ClusterState> state = context.stoppedNodes().isEmpty()
                 ? Optional.of(new RequiredReads(context)
                         .state(
                                 "the finalized features",
-                                seen -> context.plan().finalization().isEmpty() ? List.of() : List.of(seen.features())))
+                                observed -> context.plan().finalization().isEmpty() ? List.of() : List.of(observed.features())))
                 : RequiredReads.attempt(() -> Observed.present(context.gateway().observe()))
                         .value();
-        Rollback way = available(context.plan(), context.journal(), state);
+        Rollback rollback = available(context.plan(), context.journal(), state);
         context.tracker().phase(RunPhase.ROLLING_BACK, "");
-        if (!(way instanceof Rollback.Possible possible)) {
-            throw new RunStoppedException(Outcome.BLOCKED, ((Rollback.Refused) way).reasons());
+        if (!(rollback instanceof Rollback.Possible possible)) {
+            throw new RunStoppedException(Outcome.BLOCKED, ((Rollback.Refused) rollback).reasons());
         }
         PinUpdates pins = new PinUpdates(context);
-        // A shortened pin goes on deleting records, so it comes first, unless a node must be repaired.
+        // A shortened pin goes on deleting records, so it is raised again first, unless a node must be repaired.
         if (context.journal().interrupted().isEmpty() && context.stoppedNodes().isEmpty()) {
             pins.rollBack();
         }
         for (RollbackStep step : possible.steps()) {
             context.tracker().phase(RunPhase.ROLLING_BACK, step.describe());
-            if (step instanceof RollbackStep.LowerFeature lower) {
-                lower(lower);
+            if (step instanceof RollbackStep.LowerFeature lowerStep) {
+                lowerFeatureLevel(lowerStep);
             } else if (step instanceof RollbackStep.AwaitSnapshots) {
                 awaitSnapshots();
-            } else if (step instanceof RollbackStep.RollBack back) {
-                new RollbackRetention(context, back.roll()).require();
-                roll(back.roll());
+            } else if (step instanceof RollbackStep.RollBack rollStep) {
+                new RollbackRetention(context, rollStep.roll()).require();
+                rollBackChangedNodes(rollStep.roll());
             }
         }
+        // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
         pins.rollBack();
     }
 
-    private void lower(RollbackStep.LowerFeature step) {
+    private void lowerFeatureLevel(RollbackStep.LowerFeature step) {
         RequiredReads reads = new RequiredReads(context);
         int level = reads.level(step.feature());
         if (level <= step.toLevel()) {
@@ -220,82 +264,98 @@ public final class Downgrade {
         context.tracker().note("Lowered " + step.feature() + " from " + level + " to " + step.toLevel());
     }
 
-    /** The old binaries die of the old record, not of the new level: it must be behind a snapshot on every node. */
+    /**
+     * Waits until every node has a metadata snapshot that includes the lowered feature levels. Without one, the previous release would
+     * replay the record that raised a level, and crash, although a later record lowers it again.
+     */
     private void awaitSnapshots() {
-        if (!context.journal().isIntended(Action.ROLL, SNAPSHOT)) {
-            long end = new RequiredReads(context).quorum().leadership().highWatermark();
-            context.journal().intend(Action.ROLL, SNAPSHOT, Map.of("offset", String.valueOf(end)));
+        // The offset is journaled once, so that a repeated call does not wait for a still later snapshot.
+        if (!context.journal().isIntended(Action.ROLL, SNAPSHOT_WAIT_KEY)) {
+            long highWatermark = new RequiredReads(context).quorum().leadership().highWatermark();
+            context.journal().intend(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of("offset", String.valueOf(highWatermark)));
         }
-        long needed = context.journal()
-                .intent(Action.ROLL, SNAPSHOT)
+        long requiredOffset = context.journal()
+                .intent(Action.ROLL, SNAPSHOT_WAIT_KEY)
                 .map(values -> Long.parseLong(values.getOrDefault("offset", "0")))
                 .orElse(0L);
-        Set<Integer> blind = new TreeSet<>();
+        Set<Integer> unobservableNodes = new TreeSet<>();
         context.await(
-                "a metadata snapshot at or after offset " + needed + " on every node",
+                "a metadata snapshot at or after offset " + requiredOffset + " on every node",
                 context.settings().snapshotWait(),
-                () -> lacking(needed, blind));
-        waitBlind(blind);
-        context.journal().done(Action.ROLL, SNAPSHOT, Map.of());
+                () -> pollMissingSnapshots(requiredOffset, unobservableNodes));
+        waitForUnobservableSnapshots(unobservableNodes);
+        context.journal().done(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of());
     }
 
-    private List<String> lacking(long needed, Set<Integer> blind) {
-        List<String> lacking = new ArrayList<>();
-        blind.clear();
+    /**
+     * Describes each node whose newest snapshot ends before the offset. Replaces the content of the given set with the nodes whose
+     * snapshots the lifecycle does not report.
+     */
+    private List<String> pollMissingSnapshots(long requiredOffset, Set<Integer> unobservableNodes) {
+        List<String> missing = new ArrayList<>();
+        unobservableNodes.clear();
         for (int node : context.plan().nodeIds()) {
             Observed<OptionalLong> snapshot = context.lifecycle().latestMetadataSnapshot(node);
             if (snapshot.value().isEmpty()) {
-                blind.add(node);
-            } else if (snapshot.value().get().orElse(-1) < needed) {
-                lacking.add("node " + node + " has "
+                unobservableNodes.add(node);
+            } else if (snapshot.value().get().orElse(-1) < requiredOffset) {
+                missing.add("node " + node + " has "
                         + (snapshot.value().get().isPresent()
                                 ? "one up to offset " + snapshot.value().get().getAsLong()
                                 : "none"));
             }
         }
-        return lacking;
+        return missing;
     }
 
-    private void waitBlind(Set<Integer> blind) {
+    /**
+     * Waits for the configured fixed time if the snapshots of some nodes cannot be observed. Ends the run if no such time is configured.
+     */
+    private void waitForUnobservableSnapshots(Set<Integer> unobservableNodes) {
         Duration wait = context.settings().fixedSnapshotWait();
-        if (blind.isEmpty()) {
+        if (unobservableNodes.isEmpty()) {
             return;
         }
         if (wait.isZero()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
-                    "The lifecycle does not report the metadata snapshots of " + Text.named("node", blind)
+                    "The lifecycle does not report the metadata snapshots of " + Text.named("node", unobservableNodes)
                             + ", and the previous release does not start without a new snapshot. Set"
                             + " fixedSnapshotWait on the coordinator's builder to more than"
                             + " metadata.log.max.snapshot.interval.ms (1 h by default), then repeat the call.");
         }
-        context.tracker().note("Waiting " + Text.duration(wait) + " for the metadata snapshots of nodes " + blind);
+        context.tracker().note("Waiting " + Text.duration(wait) + " for the metadata snapshots of nodes " + unobservableNodes);
         context.signals().waitFor(wait);
     }
 
-    /** Skips the running nodes that this run has not changed, neither directly nor through a template that they share. */
-    private void roll(Roll roll) {
+    /**
+     * Restarts the nodes with their previous release and settings, and checks the result. Skips the nodes that the run has changed neither
+     * directly nor through a pod template that they share.
+     */
+    private void rollBackChangedNodes(Roll undoRoll) {
         Set<Integer> unchanged = new TreeSet<>();
         Set<Integer> interrupted = context.journal().interrupted();
-        for (NodeStep step : roll.steps()) {
+        for (NodeStep step : undoRoll.steps()) {
             NodeStatus status = context.status(step.nodeId());
-            boolean hasOldRelease = roll.version().isEmpty() || status.version().equals(roll.version());
+            boolean hasOldRelease = undoRoll.version().isEmpty() || status.version().equals(undoRoll.version());
             boolean needsStart = interrupted.contains(step.nodeId()) && !status.isRunning();
+            // The journal does not show that a pod was replaced and took the changed template. So a node counts as
+            // unchanged only if it can have no hidden new value and, if it runs, reports no changed setting.
             if (hasOldRelease
                     && !needsStart
                     && !context.journal().isUpdated(step.nodeId())
                     && !new PreviousSettings(context, step.nodeId()).mayHaveChangedUnseen(status)
                     && (!status.isRunning()
-                            || new ReadBack(context, roll)
+                            || new ReadBack(context, undoRoll)
                                     .differences(step.nodeId())
                                     .isEmpty())) {
                 unchanged.add(step.nodeId());
             }
         }
-        new NodeRoller(context, roll, verifier).run(unchanged);
+        new NodeRoller(context, undoRoll, verifier).run(unchanged);
         Membership membership = new Membership(context);
         membership.awaitAllUp();
-        membership.requireAddedBrokersRun(roll.version(), "Repeat the call to roll it back too.");
-        new ReadBack(context, roll).require();
+        membership.requireAddedBrokersRun(undoRoll.version(), "Repeat the call to roll it back too.");
+        new ReadBack(context, undoRoll).require();
     }
 }

@@ -44,15 +44,19 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Raises feature levels one by one, or unpins the protocol node by node, which cannot be rolled back. Every node
- * is proven to run the target before, controllers too: below {@code metadata.version} 3.7-IV0 the active controller checks
- * only itself and the brokers, and a controller that cannot read the new level dies.
+ * Performs {@code finalizeUpgrade}, the point of no return of an upgrade. With KRaft, it raises the feature levels one by one. With
+ * ZooKeeper, it restarts the brokers without the settings that pin their protocol and message format to the old version.
+ *
+ * <p>It first proves that every node runs the target release, including the controllers. Kafka's own check is not enough: below
+ * {@code metadata.version} 3.7-IV0 the active controller checks only itself and the brokers, and a controller that cannot read the new
+ * level dies.
  */
 public final class FeatureFinalizer {
-    /** A value of RUN_BEGUN: the purposes of the run's rolls, separated by commas. */
+    /** The key under which the run's first journal record lists the purposes of its rolls, separated by commas, if there are several. */
     public static final String ROLLS = "rolls";
 
-    private static final Pattern UNSUPPORTED_BY =
+    /** Finds the role and the id of the node that Kafka names when it refuses a feature level. */
+    private static final Pattern REFUSING_NODE =
             Pattern.compile("(Controller|Broker) (\\d{1,9}) (only|does not) support");
 
     private final RunContext context;
@@ -67,48 +71,54 @@ public final class FeatureFinalizer {
         context.tracker()
                 .phase(RunPhase.FINALIZING, context.plan().pointOfNoReturn().description());
         if (context.plan().era() == Era.ZOOKEEPER) {
-            unpin(Roll.Purpose.PROTOCOL, "inter.broker.protocol.version");
-            unpin(Roll.Purpose.MESSAGE_FORMAT, "log.message.format.version");
+            rollWithoutSetting(Roll.Purpose.PROTOCOL, "inter.broker.protocol.version");
+            rollWithoutSetting(Roll.Purpose.MESSAGE_FORMAT, "log.message.format.version");
         }
         for (FinalizationStep step : context.plan().finalization()) {
-            // Nodes come and go between two steps, so each is proven again.
-            new RunClaims(context).onCluster(this::requireReady, () -> raise(step));
+            // Nodes can join or leave between two steps, so the checks are repeated before each step.
+            new RunClaims(context).onCluster(this::requireReadyToRaise, () -> raiseFeatureLevel(step));
         }
     }
 
-    private void requireReady() {
+    private void requireReadyToRaise() {
         new VersionCheck(context).require();
         awaitHealthy();
         new VisibilityGuard(context).require();
-        requireExecutable();
+        requireExecutableUnlessBegun();
     }
 
-    /** A finalization that has begun can only be completed. */
-    private void requireExecutable() {
+    /** Repeats the checks that the plan failed, unless the finalization has begun: from then on it can only be completed. */
+    private void requireExecutableUnlessBegun() {
         if (!Downgrade.hasBegunFinalization(context.journal())) {
             new Preconditions(context).requireExecutable();
         }
     }
 
-    /** A plan that was made during the finalization lacks a roll if no running broker has the setting any more. The journal knows it. */
-    private void unpin(Roll.Purpose purpose, String key) {
+    /**
+     * Restarts the ZooKeeper-mode brokers without the setting {@code key}, if the plan or the journal has a roll with this purpose.
+     *
+     * <p>A plan that was made during the finalization lacks that roll if no running broker has the setting any more. The roll may still be
+     * unfinished, so it is then rebuilt with the waves of the plan's first roll.
+     */
+    private void rollWithoutSetting(Roll.Purpose purpose, String key) {
         RunJournal journal = context.journal();
         List<Roll> rolls = context.plan().rolls();
-        boolean isBegun = journal.touched().stream()
+        boolean hasRollBegun = journal.touched().stream()
                 .anyMatch(node -> journal.isIntended(Action.STOP, RunJournal.restartKey(purpose.name(), node)));
-        Optional<Roll> planned =
+        Optional<Roll> plannedRoll =
                 rolls.stream().filter(roll -> roll.purpose() == purpose).findFirst();
         boolean isJournaled = Downgrade.hasBegunFinalization(journal)
-                && (isBegun || journal.begun(ROLLS).contains(purpose.name()));
-        if (planned.isEmpty() && !isJournaled) {
+                && (hasRollBegun || journal.begun(ROLLS).contains(purpose.name()));
+        if (plannedRoll.isEmpty() && !isJournaled) {
             return;
         }
-        // A node that the run left down has passed this check, and must be started before it can pass again.
+        // The check is skipped when the finalization resumes an interrupted restart. That node has passed the check
+        // before, and may be down, in which case it cannot pass again until the roll has started it.
         if (!Downgrade.hasBegunFinalization(journal) || journal.interrupted().isEmpty()) {
             new VersionCheck(context).require();
         }
-        requireExecutable();
-        Roll roll = planned.orElseGet(() -> new Roll(
+        requireExecutableUnlessBegun();
+        Roll roll = plannedRoll.orElseGet(() -> new Roll(
                 purpose,
                 Optional.empty(),
                 ConfigChange.unsetting(key),
@@ -117,7 +127,10 @@ public final class FeatureFinalizer {
         new NodeRoller(context, roll, verifier).run(Set.of());
     }
 
-    /** No replica out of sync unless that was overridden, no controller behind, no registration of a node that the plan does not have. */
+    /**
+     * Waits until every ISR is full, no broker is fenced, every registered broker is in the plan, and no controller lags behind. The ISRs
+     * are ignored if the plan overrides a finding about replication, availability or reassignments.
+     */
     private void awaitHealthy() {
         boolean acceptsLag = context.plan().preflight().overridden().stream()
                 .anyMatch(finding -> finding.check() == PreflightCheck.REPLICATION
@@ -129,16 +142,16 @@ public final class FeatureFinalizer {
             RunStoppedException.ifDenied(state.quorum().gaps());
             List<String> missing = new ArrayList<>(
                     ClusterConditions.everyIsrFull(topic -> !acceptsLag).missing(state));
-            Set<Integer> strangers = new TreeSet<>();
+            Set<Integer> unplannedBrokers = new TreeSet<>();
             for (Broker broker : state.brokers().orElse(List.of())) {
                 if (!context.plan().nodeIds().contains(broker.nodeId())) {
-                    strangers.add(broker.nodeId());
+                    unplannedBrokers.add(broker.nodeId());
                 } else if (!broker.isOnline()) {
                     missing.add("broker " + broker.nodeId() + " is fenced");
                 }
             }
-            if (!strangers.isEmpty()) {
-                missing.add("brokers " + strangers
+            if (!unplannedBrokers.isEmpty()) {
+                missing.add("brokers " + unplannedBrokers
                         + " are registered but not in the plan; start or unregister them, then finalize again");
             }
             state.quorum().gaps().forEach(gap -> missing.add(gap.describe()));
@@ -150,18 +163,22 @@ public final class FeatureFinalizer {
         });
     }
 
-    private void raise(FinalizationStep step) {
-        int level = level(step.feature());
+    /** Raises one feature level, and waits until every broker reports it. */
+    private void raiseFeatureLevel(FinalizationStep step) {
+        int level = readFinalizedLevel(step.feature());
+        // If an earlier call or an operator has raised the level, some brokers may still have to apply it.
         if (level >= step.toLevel()) {
             context.tracker().note(step.feature() + " is already at level " + level);
-            awaitSeen(step);
+            awaitLevelOnEveryBroker(step);
             return;
         }
         if (step.feature().equals(ReleaseTable.ELR_VERSION)) {
             new MinIsrGuard(context).fix();
         }
+        // A dry run comes before the intent, so that a refusal by the controller does not count as the beginning of the
+        // finalization, which would restrict the rollback.
         try {
-            change(step, FeatureChange.TRY);
+            requestFeatureChange(step, FeatureChange.TRY);
         } catch (KafkaException e) {
             RunStoppedException.ifDenied(List.of(AdminErrors.gap("update of " + step.feature(), e)));
             if (AdminErrors.isTransient(e)) {
@@ -174,7 +191,7 @@ public final class FeatureFinalizer {
                                     step.feature() + " cannot be raised from " + level + " to " + step.toLevel() + ": "
                                             + AdminErrors.reason(e),
                                     e),
-                            "This feature level is unchanged. " + remedy(AdminErrors.reason(e))
+                            "This feature level is unchanged. " + remedyForRefusal(AdminErrors.reason(e))
                                     + " Then finalize again."));
         }
         context.journal()
@@ -182,24 +199,28 @@ public final class FeatureFinalizer {
                         Action.FEATURE,
                         step.feature(),
                         Map.of("from", String.valueOf(level), "to", String.valueOf(step.toLevel())));
-        change(step, FeatureChange.RAISE);
-        awaitSeen(step);
+        requestFeatureChange(step, FeatureChange.RAISE);
+        awaitLevelOnEveryBroker(step);
         context.journal().done(Action.FEATURE, step.feature(), Map.of());
         context.tracker().note("Raised " + step.feature() + " from " + level + " to " + step.toLevel());
         if (step.feature().equals(ReleaseTable.ELR_VERSION)) {
+            // Enabling ELR can change the topics' effective min.insync.replicas, which the verification compares.
             verifier.verify();
             context.tracker().phase(RunPhase.FINALIZING, "");
         }
     }
 
-    private String remedy(String refusal) {
-        Matcher node = UNSUPPORTED_BY.matcher(refusal);
-        if (node.find()) {
-            NodeRole role = context.plan().roles().get(Integer.valueOf(node.group(2)));
-            if (node.group(1).equals("Controller") && (role == null || !role.isController())) {
+    /** Chooses the remedy for the controller's refusal of a feature level, by the node that the refusal names. */
+    private String remedyForRefusal(String refusal) {
+        Matcher refusingNode = REFUSING_NODE.matcher(refusal);
+        if (refusingNode.find()) {
+            NodeRole role = context.plan().roles().get(Integer.valueOf(refusingNode.group(2)));
+            if (refusingNode.group(1).equals("Controller") && (role == null || !role.isController())) {
+                // The node is no controller of the plan, so the registration is that of a former controller.
                 return FormerControllers.REMEDY;
             }
             if (role == null) {
+                // The broker is registered, but is not in the plan.
                 return "Start that broker on the target release, or unregister it if it was decommissioned"
                         + " (Reassignments.unregister).";
             }
@@ -207,27 +228,27 @@ public final class FeatureFinalizer {
         return "Fix the error that the controller reported.";
     }
 
-    private void change(FinalizationStep step, FeatureChange how) {
+    private void requestFeatureChange(FinalizationStep step, FeatureChange how) {
         AdminCalls.writeAndRecheck(
                 () -> context.gateway().changeFeature(step.feature(), step.toLevel(), how),
-                () -> Recheck.appliedIf(level(step.feature()) >= step.toLevel()));
+                () -> Recheck.appliedIf(readFinalizedLevel(step.feature()) >= step.toLevel()));
     }
 
-    private int level(String feature) {
+    private int readFinalizedLevel(String feature) {
         return new RequiredReads(context).level(feature);
     }
 
-    private void awaitSeen(FinalizationStep step) {
+    private void awaitLevelOnEveryBroker(FinalizationStep step) {
         await("every broker to report " + step.feature() + "=" + step.toLevel(), () -> {
             List<String> missing = new ArrayList<>();
             for (int node : context.plan().brokerIds()) {
-                Observed<Map<String, Integer>> seen = context.gateway().finalizedFeatures(node);
-                RunStoppedException.ifDenied(seen.gaps());
-                // Where kafka-clients cannot ask this broker, any of them has to do.
-                boolean any = seen.gaps().stream().anyMatch(Gap::needsNewerClient);
-                int level = any ? level(step.feature()) : seen.orElse(Map.of()).getOrDefault(step.feature(), 0);
-                seen.gaps().stream().filter(gap -> !gap.needsNewerClient()).forEach(gap -> missing.add(gap.describe()));
-                if ((any || seen.isComplete()) && level < step.toLevel()) {
+                Observed<Map<String, Integer>> reportedLevels = context.gateway().finalizedFeatures(node);
+                RunStoppedException.ifDenied(reportedLevels.gaps());
+                // If this version of kafka-clients cannot ask a particular broker, the answer of any broker has to do.
+                boolean mustAskAnyBroker = reportedLevels.gaps().stream().anyMatch(Gap::needsNewerClient);
+                int level = mustAskAnyBroker ? readFinalizedLevel(step.feature()) : reportedLevels.orElse(Map.of()).getOrDefault(step.feature(), 0);
+                reportedLevels.gaps().stream().filter(gap -> !gap.needsNewerClient()).forEach(gap -> missing.add(gap.describe()));
+                if ((mustAskAnyBroker || reportedLevels.isComplete()) && level < step.toLevel()) {
                     missing.add("broker " + node + " reports level " + level);
                 }
             }

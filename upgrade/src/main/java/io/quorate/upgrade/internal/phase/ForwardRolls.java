@@ -17,9 +17,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The rolls of a plan that can be rolled back. */
+/**
+ * Runs the phases of {@code start} for an upgrade or a restart: the rolls that can still be rolled back, with the checks and the changes of
+ * retention pins before and after them. The other rolls of a plan are left to {@link FeatureFinalizer}.
+ *
+ * <p>The journal shows only that a node was restarted. Without the checks after the rolls, a call could succeed although a node has since
+ * died or lost its new settings.
+ */
 record ForwardRolls(RunContext context, Verifier verifier) {
     void run() {
+        // The preconditions describe the cluster before the run, so a call that resumes the restarts skips them.
         if (context.journal().touched().isEmpty()) {
             new Preconditions(context).require();
         }
@@ -28,7 +35,7 @@ record ForwardRolls(RunContext context, Verifier verifier) {
         for (Roll roll : context.plan().rolls()) {
             if (UpgradeRun.isReversible(roll)) {
                 context.tracker().phase(RunPhase.ROLLING, Changes.describe(context.plan(), roll));
-                new NodeRoller(context, roll, verifier).run(alreadyUpgraded(roll));
+                new NodeRoller(context, roll, verifier).run(findAlreadyUpgradedNodes(roll));
             }
         }
         Membership membership = new Membership(context);
@@ -37,17 +44,20 @@ record ForwardRolls(RunContext context, Verifier verifier) {
                 context.plan().request().target(),
                 "Plan again with the same request and start that plan: it continues this run.");
         pins.afterRolls();
-        reversible().forEach(roll -> new ReadBack(context, roll).require());
+        reversibleRolls().forEach(roll -> new ReadBack(context, roll).require());
         pins.checkEffect();
     }
 
-    /** Days may pass before the finalization, and {@code start} can repair a node only until it has begun. */
+    /**
+     * Ends a finalization before it begins if a restarted node no longer reports the plan's settings. Days may have passed since the rolls,
+     * and {@code start} can repair such a node only until the finalization has begun.
+     */
     void requireSettingsKept() {
         if (Downgrade.hasBegunFinalization(context.journal())) {
             return;
         }
         List<String> reasons = new ArrayList<>();
-        for (Roll roll : reversible()) {
+        for (Roll roll : reversibleRolls()) {
             context.journal().touched().stream()
                     .filter(node -> !context.plan().change(node).isEmpty())
                     .forEach(node -> reasons.addAll(new ReadBack(context, roll).differences(node)));
@@ -59,12 +69,15 @@ record ForwardRolls(RunContext context, Verifier verifier) {
         }
     }
 
-    private List<Roll> reversible() {
+    private List<Roll> reversibleRolls() {
         return context.plan().rolls().stream().filter(UpgradeRun::isReversible).toList();
     }
 
-    /** Nodes that run the target without this run having touched them. */
-    private Set<Integer> alreadyUpgraded(Roll roll) {
+    /**
+     * Returns the nodes that the roll can skip, and notes each in the run's progress. They already run the roll's release, the roll changes
+     * none of their settings, and this run has not begun to restart them.
+     */
+    private Set<Integer> findAlreadyUpgradedNodes(Roll roll) {
         Set<Integer> upgraded = new TreeSet<>();
         if (roll.version().isEmpty()) {
             return upgraded;
@@ -74,11 +87,11 @@ record ForwardRolls(RunContext context, Verifier verifier) {
                 continue;
             }
             NodeStatus status = context.lifecycle().status(step.nodeId());
-            boolean begun = context.journal()
+            boolean hasRestartBegun = context.journal()
                     .isIntended(
                             RunJournal.Action.STOP,
                             RunJournal.restartKey(roll.purpose().name(), step.nodeId()));
-            if (status.isRunning() && status.version().equals(roll.version()) && !begun) {
+            if (status.isRunning() && status.version().equals(roll.version()) && !hasRestartBegun) {
                 context.tracker()
                         .note("Node " + step.nodeId() + " already runs "
                                 + roll.version().get());

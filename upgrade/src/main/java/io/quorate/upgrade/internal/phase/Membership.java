@@ -30,26 +30,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** Compares the nodes of a plan with those that the cluster has now. */
+/**
+ * Compares the nodes of a plan with those that the cluster has now, because brokers can be added and decommissioned while a plan is saved
+ * or a run is unfinished. Each call of an upgrade or a restart first fits its plan to the cluster. After the rolls of a start or a
+ * rollback, this class checks that every node is up and that no new broker runs another release.
+ *
+ * <p>Without it, a roll would start a decommissioned broker again, and a finalization or a rollback would overlook a new one.
+ */
 record Membership(RunContext context) {
     /**
-     * Drops decommissioned brokers, which a roll would start again. A finalization and a rollback also take in added brokers, because
-     * they concern the whole cluster. A forward roll restarts only what was reviewed.
+     * Returns a context whose plan lacks the decommissioned brokers, and warns of each. A finalization and a rollback also take in brokers
+     * that have joined, because they concern the whole cluster. A start does not, because it restarts only what was reviewed. Every call
+     * takes in interrupted nodes.
      */
     RunContext adjust(Mode mode) {
-        Optional<ClusterState> seen = context.stoppedNodes().isEmpty()
+        // The cluster may be unable to respond without a node that this run left down, so the read is then tried only
+        // once. Without a complete list of topics, no broker is taken for decommissioned.
+        Optional<ClusterState> observed = context.stoppedNodes().isEmpty()
                 ? Optional.of(new RequiredReads(context).state("the brokers", state -> List.of(state.topics())))
                 : RequiredReads.attempt(() -> Observed.present(context.gateway().observe()))
                         .value()
                         .filter(state -> state.topics().isComplete());
-        seen.ifPresent(state -> ClusterIdCheck.haltIfOther(context.plan(), state));
-        Set<Integer> removed = seen.map(this::removed).orElse(Set.of());
-        // A broker that an earlier call left down may be known to the journal alone.
+        observed.ifPresent(state -> ClusterIdCheck.haltIfOther(context.plan(), state));
+        Set<Integer> removed = observed.map(this::decommissionedBrokers).orElse(Set.of());
+        // A broker that an earlier call left down may be missing from both Kafka and the plan, but not the journal.
         Set<Integer> unplanned = context.journal().interrupted();
-        seen.filter(state -> mode != Mode.ROLL).ifPresent(state -> unplanned.addAll(state.onlineBrokers()));
+        observed.filter(state -> mode != Mode.ROLL).ifPresent(state -> unplanned.addAll(state.onlineBrokers()));
         unplanned.removeAll(context.plan().nodeIds());
+        // A request for chosen nodes does not extend to other brokers.
         unplanned.removeIf(node -> !context.plan().request().restarts(node));
-        List<NodeStep> added = unplanned.stream().map(node -> step(seen, node)).toList();
+        List<NodeStep> added = unplanned.stream().map(node -> stepForAddedBroker(observed, node)).toList();
         removed.forEach(
                 node -> context.tracker()
                         .warn(
@@ -57,10 +67,13 @@ record Membership(RunContext context) {
                                         + " is no longer in the cluster (not listed, not running and without replicas), so it was skipped."));
         return removed.isEmpty() && added.isEmpty()
                 ? context
-                : context.with(rebuild(removed, added), context.gateway(), context.update());
+                : context.with(rebuildPlan(removed, added), context.gateway(), context.update());
     }
 
-    /** The journal says that a node was restarted, not that it still runs: it may have died since, or while no coordinator ran. */
+    /**
+     * Waits until no node of the plan is stopped and every broker is online. The journal shows that a node was restarted, not that it still
+     * runs: it may have died later in the roll, or while no coordinator ran.
+     */
     void awaitAllUp() {
         context.await(
                 "every node to be up (start those that are down, then repeat the call)",
@@ -76,9 +89,12 @@ record Membership(RunContext context) {
                 });
     }
 
-    /** A roll has not succeeded while a broker that joined meanwhile runs another release. */
+    /**
+     * Ends the run if a broker that joined after the plan was made is not known to run the release, because the roll is then incomplete.
+     * Otherwise, and if there is no release to compare, only warns of each such broker.
+     */
     void requireAddedBrokersRun(Optional<KafkaVersion> release, String remedy) {
-        Set<Integer> added = added(new RequiredReads(context)
+        Set<Integer> added = addedBrokers(new RequiredReads(context)
                 .read("the brokers", () -> Observed.present(context.gateway().observeBrokers())));
         if (added.isEmpty()) {
             return;
@@ -86,14 +102,15 @@ record Membership(RunContext context) {
         Map<Integer, DetectedVersion> versions =
                 release.isEmpty() ? Map.of() : context.gateway().versions(added);
         for (int node : added) {
-            Optional<KafkaVersion> exact = context.status(node).version();
-            boolean runsIt = release.isEmpty()
-                    || (exact.isPresent()
-                            ? exact.equals(release)
+            Optional<KafkaVersion> exactRelease = context.status(node).version();
+            // The lifecycle reports the exact release. If it does not, the release line that Kafka reveals must match.
+            boolean runsRelease = release.isEmpty()
+                    || (exactRelease.isPresent()
+                            ? exactRelease.equals(release)
                             : Optional.ofNullable(versions.get(node))
                                     .flatMap(DetectedVersion::line)
                                     .equals(release.map(KafkaVersion::line)));
-            if (!runsIt) {
+            if (!runsRelease) {
                 throw new RunStoppedException(
                         Outcome.BLOCKED,
                         "Broker " + node + " joined after the plan was made and is not known to run "
@@ -105,13 +122,17 @@ record Membership(RunContext context) {
         }
     }
 
-    private Set<Integer> added(ClusterState state) {
+    private Set<Integer> addedBrokers(ClusterState state) {
         Set<Integer> added = new TreeSet<>(state.onlineBrokers());
         added.removeAll(context.plan().nodeIds());
         return added;
     }
 
-    private Set<Integer> removed(ClusterState state) {
+    /**
+     * Returns the plan's brokers that were decommissioned: Kafka does not list them, they hold no replica, they are not running, and they
+     * are not interrupted. A node that is also a controller never counts.
+     */
+    private Set<Integer> decommissionedBrokers(ClusterState state) {
         Set<Integer> removed = new TreeSet<>();
         context.plan().roles().forEach((node, role) -> {
             if (role == NodeRole.BROKER && state.broker(node).isEmpty()) {
@@ -128,7 +149,10 @@ record Membership(RunContext context) {
         return removed;
     }
 
-    private NodeStep step(Optional<ClusterState> state, int nodeId) {
+    /**
+     * Describes the restart of a broker that the plan lacks. Ends the run unless the lifecycle reports it as running, or it is interrupted.
+     */
+    private NodeStep stepForAddedBroker(Optional<ClusterState> state, int nodeId) {
         NodeStatus status = context.status(nodeId);
         if (!status.isRunning() && !context.journal().interrupted().contains(nodeId)) {
             throw new RunStoppedException(
@@ -140,51 +164,52 @@ record Membership(RunContext context) {
         return new NodeStep(
                 nodeId,
                 NodeRole.BROKER,
-                state.flatMap(seen -> seen.broker(nodeId)).map(Broker::rack),
+                state.flatMap(observed -> observed.broker(nodeId)).map(Broker::rack),
                 DetectedVersion.unknown(nodeId, "it joined after the plan was made"));
     }
 
-    private UpgradePlan rebuild(Set<Integer> removed, List<NodeStep> added) {
+    private UpgradePlan rebuildPlan(Set<Integer> removed, List<NodeStep> added) {
         UpgradePlan plan = context.plan();
         Map<Integer, DetectedVersion> versions = new TreeMap<>(plan.versions());
         versions.keySet().removeAll(removed);
         added.forEach(step -> versions.put(step.nodeId(), step.from()));
         Map<Integer, NodeRole> roles = new TreeMap<>(plan.roles());
         roles.keySet().removeAll(removed);
-        UnaryOperator<Roll> fit = roll -> fit(roll, removed, added);
+        UnaryOperator<Roll> rollFitter = roll -> fitRoll(roll, removed, added);
         return UpgradePlan.builder(plan.clusterId(), plan.era(), plan.request())
                 .versions(versions)
                 .roles(roles)
                 .path(plan.path())
-                .rolls(plan.rolls().stream().map(fit).toList())
+                .rolls(plan.rolls().stream().map(rollFitter).toList())
                 .finalization(plan.finalization())
                 .pointOfNoReturn(plan.pointOfNoReturn())
                 .preflight(plan.preflight())
                 .pinChanges(plan.pinChanges())
                 .rounds(plan.rounds())
-                .rollback(fit(plan.rollbackBeforeFinalization(), fit), fit(plan.rollbackAfterFinalization(), fit))
+                .rollback(fitRollback(plan.rollbackBeforeFinalization(), rollFitter), fitRollback(plan.rollbackAfterFinalization(), rollFitter))
                 .build();
     }
 
-    private static Roll fit(Roll roll, Set<Integer> removed, List<NodeStep> added) {
+    /** Drops the removed brokers from their waves, and appends a wave for each added broker. */
+    private static Roll fitRoll(Roll roll, Set<Integer> removed, List<NodeStep> added) {
         List<Wave> waves = new ArrayList<>();
         for (Wave wave : roll.waves()) {
-            List<NodeStep> left = wave.steps().stream()
+            List<NodeStep> remainingSteps = wave.steps().stream()
                     .filter(step -> !removed.contains(step.nodeId()))
                     .toList();
-            if (!left.isEmpty()) {
-                waves.add(new Wave(wave.role(), wave.kind(), left));
+            if (!remainingSteps.isEmpty()) {
+                waves.add(new Wave(wave.role(), wave.kind(), remainingSteps));
             }
         }
         added.forEach(step -> waves.add(new Wave(step.role(), Wave.Kind.REGULAR, List.of(step))));
         return new Roll(roll.purpose(), roll.version(), roll.change(), waves);
     }
 
-    private static Rollback fit(Rollback rollback, UnaryOperator<Roll> fit) {
+    private static Rollback fitRollback(Rollback rollback, UnaryOperator<Roll> rollFitter) {
         return rollback instanceof Rollback.Possible possible
                 ? new Rollback.Possible(possible.steps().stream()
-                        .map(step -> step instanceof RollbackStep.RollBack back
-                                ? new RollbackStep.RollBack(fit.apply(back.roll()))
+                        .map(step -> step instanceof RollbackStep.RollBack rollStep
+                                ? new RollbackStep.RollBack(rollFitter.apply(rollStep.roll()))
                                 : step)
                         .toList())
                 : rollback;

@@ -14,12 +14,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Keeps {@code min.insync.replicas} as it is when ELR is finalized. The active controller then writes a cluster-wide value
- * from its own file, which beats what brokers have in theirs; unless there is one already. ELR is still off then, so the write
- * makes nobody forget eligible leader replicas.
+ * Preserves the brokers' {@code min.insync.replicas} when a finalization enables eligible leader replicas (ELR). {@link FeatureFinalizer}
+ * calls it just before it raises that feature.
+ *
+ * <p>When ELR is enabled and there is no cluster-wide value, the active controller writes one from its own file. That value overrides the
+ * one in the brokers' files, and may be lower or higher. So this class first sets the brokers' value cluster-wide. A change of the value
+ * makes Kafka forget the eligible leader replicas, but this write loses none, because ELR is still off.
  */
 final class MinIsrGuard {
-    private static final int CLUSTER = -1;
+    /** The key of the cluster-wide value among the values by broker id. */
+    private static final int CLUSTER_WIDE = -1;
 
     private final RunContext context;
 
@@ -27,9 +31,10 @@ final class MinIsrGuard {
         this.context = context;
     }
 
+    /** Sets the brokers' common value cluster-wide, unless a cluster-wide value exists. Ends the run if they report none, or disagree. */
     void fix() {
-        Map<Integer, Integer> values = read();
-        if (values.containsKey(CLUSTER)) {
+        Map<Integer, Integer> values = readMinIsrValues();
+        if (values.containsKey(CLUSTER_WIDE)) {
             return;
         }
         if (values.isEmpty()) {
@@ -38,19 +43,19 @@ final class MinIsrGuard {
                     "The brokers do not report min.insync.replicas, so ELR was not enabled. Set it"
                             + " cluster-wide with quorate.configs() and Configs.cluster(), then finalize again.");
         }
-        Set<Integer> different = new TreeSet<>(values.values());
-        if (different.size() != 1) {
+        Set<Integer> distinctValues = new TreeSet<>(values.values());
+        if (distinctValues.size() != 1) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "Brokers have different static values of min.insync.replicas, " + values
                             + ", but ELR uses one value for all of them. Set it cluster-wide with"
                             + " quorate.configs() and Configs.cluster(), then finalize again.");
         }
-        int value = different.iterator().next();
+        int value = distinctValues.iterator().next();
         context.journal().intend(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));
         AdminCalls.writeAndRecheck(() -> context.gateway().setClusterMinIsr(value), () -> {
-            Integer now = read().get(CLUSTER);
-            return Recheck.of(Objects.equals(now, value), now == null);
+            Integer clusterWideValue = readMinIsrValues().get(CLUSTER_WIDE);
+            return Recheck.of(Objects.equals(clusterWideValue, value), clusterWideValue == null);
         });
         context.journal().done(Action.MIN_ISR, "", Map.of());
         context.tracker()
@@ -58,7 +63,7 @@ final class MinIsrGuard {
                         + " cluster-wide to match the brokers' static value, so that ELR does not change it");
     }
 
-    private Map<Integer, Integer> read() {
+    private Map<Integer, Integer> readMinIsrValues() {
         return new RequiredReads(context)
                 .read("the brokers' min.insync.replicas, which ELR could change", context.gateway()::minIsrDefaults);
     }

@@ -32,49 +32,67 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Makes a plan's {@link PinChange}s. A pin is raised before the first stop and shortened after the last restart, so a run that ends
- * in between leaves the longer time. The journal keeps the changes, because a plan that is made later no longer recognizes the pins.
+ * Applies a plan's {@link PinChange}s. A pin is a dynamic retention or roll time that repeats the time in the brokers' files, so that a
+ * Kafka bug cannot reset it. It also overrides a new time in those files, so without this class a restart that changes the retention would
+ * have no effect.
+ *
+ * <p>{@link ForwardRolls} raises a pin before the first stop and shortens one after the last restart. A run that ends in between therefore
+ * leaves the longer time, which deletes no records. For the same reason, a rollback undoes a shortening but not a raise.
+ *
+ * <p>The journal keeps the changes, because a plan that is made later no longer recognizes a pin once the pin and the files differ. One
+ * intent lists all changes of the run. Each change has an intent of its own before it is written, and a result once it has been written or
+ * given up.
  */
 record PinUpdates(RunContext context) {
+    /** Journals the plan's changes of pins. If the run has not begun a restart yet, also writes the raises and drops obsolete changes. */
     void beforeRolls() {
         RunJournal journal = context.journal();
-        List<PinChange> planned = planned();
-        Map<String, String> all = recorded();
-        // A plan that continues a run need not be executable, so it may lack the consent to a shorter time.
+        List<PinChange> planned = plannedChanges();
+        Map<String, String> changesToRecord = journaledChanges();
+        // A plan that continues a run need not be executable, so it may lack the consent to a shorter time. Its changes
+        // are journaled only if no finding of data loss blocks it.
         if (context.plan().preflight().blocking().stream()
-                .noneMatch(found -> found.check() == PreflightCheck.DATA_LOSS)) {
-            all.putAll(PinChange.store(planned));
+                .noneMatch(finding -> finding.check() == PreflightCheck.DATA_LOSS)) {
+            changesToRecord.putAll(PinChange.store(planned));
         }
-        if (!all.equals(recorded())) {
-            journal.intend(Action.PINS, "", all);
+        if (!changesToRecord.equals(journaledChanges())) {
+            journal.intend(Action.PINS, "", changesToRecord);
         }
+        // Once the restarts have begun, every pending change waits until they are complete.
         if (!journal.touched().isEmpty()) {
             return;
         }
-        for (PinChange pin : pending()) {
+        for (PinChange pin : pendingChanges()) {
             if (!planned.contains(pin)) {
-                done(pin);
+                // An earlier plan journaled this change, and the current plan does not have it.
+                recordDone(pin);
             } else if (pin.isRaise()) {
-                write(pin);
-                done(pin);
-            } else if (!times(pin, PinChange::inFile).contains(pin.from())) {
-                // It is no longer a pin, so the preconditions have not judged what it would delete.
-                done(pin);
+                writeIfUnchanged(pin);
+                recordDone(pin);
+            } else if (!readTimes(pin, PinChange::inFile).contains(pin.from())) {
+                // No file has the old time any more, so the dynamic value is no longer a pin, and the preconditions
+                // have not judged what shortening it would delete. Any other shortening stays pending.
+                recordDone(pin);
             }
         }
     }
 
+    /** Writes the pending changes, normally the shortenings, if {@link PinRules} allows them for the files that the brokers have loaded. */
     void afterRolls() {
-        for (PinChange pin : pending()) {
-            // A corrected plan may have given the files another time, and an earlier release planned by other rules.
-            if (new PinRules(read(), context.plan()::change).allows(pin)) {
-                write(pin);
-                done(pin);
+        for (PinChange pin : pendingChanges()) {
+            // A corrected plan may have given the files another time, and an earlier release of Quorate planned its
+            // changes by other rules.
+            if (new PinRules(readBrokerSettings(), context.plan()::change).allows(pin)) {
+                writeIfUnchanged(pin);
+                recordDone(pin);
             }
         }
     }
 
-    /** Warns of each time that the request has set or removed without effect. */
+    /**
+     * Warns of each retention or roll time that the request has set or removed without effect. Ends the run if a pin holds back a longer
+     * time, unless the request overrides the {@code CONFIGS} check.
+     */
     void checkEffect() {
         UpgradeRequest request = context.plan().request();
         if (Changes.keys(Changes.qualified(request)).stream()
@@ -82,7 +100,7 @@ record PinUpdates(RunContext context) {
                 .noneMatch(PinRules::isTime)) {
             return;
         }
-        // ReadBack has just waited for these brokers, and has warned of those that it may not read.
+        // One attempt is enough: ReadBack has just waited for these brokers, and has warned of those it may not read.
         PinRules rules = new PinRules(context.gateway().brokerSettings().orElse(Map.of()), context.plan()::change);
         rules.withoutEffect().forEach(text -> context.tracker().warn(text + "."));
         if (!request.overrides().containsKey(PreflightCheck.CONFIGS)) {
@@ -90,17 +108,20 @@ record PinUpdates(RunContext context) {
         }
     }
 
-    /** Finds a pin that the plan does not know: an earlier release began the run, or the plan corrects one that has raised the pin. */
+    /** Ends the run if a pin still has to be raised for the request's time to take effect. The plan can lack such a raise in two cases. */
     private void requireRaisesInEffect(PinRules rules) {
-        Map<Integer, BrokerSettings> before = new TreeMap<>(rules.brokers());
-        before.replaceAll((node, broker) -> Changes.applied(new PreviousSettings(context, node).known(), broker));
-        List<PinChange> missed = new ArrayList<>(rules.find(before));
-        for (PinChange pin : PinChange.parse(recorded())) {
-            if (times(rules.brokers(), pin, PinChange::dynamic).contains(pin.to())) {
-                rules.toStatedTime(pin.scope(), pin.key(), pin.to()).ifPresent(missed::add);
+        // First case: an earlier release of Quorate began the run without journaling the pin. It can be recognized only
+        // by comparing it with the files as they were before the run.
+        Map<Integer, BrokerSettings> settingsBeforeRun = new TreeMap<>(rules.brokers());
+        settingsBeforeRun.replaceAll((node, broker) -> Changes.applied(new PreviousSettings(context, node).known(), broker));
+        List<PinChange> missedChanges = new ArrayList<>(rules.find(settingsBeforeRun));
+        // Second case: the run has changed the pin already, and a corrected plan asks for a longer time still.
+        for (PinChange pin : PinChange.parse(journaledChanges())) {
+            if (distinctTimes(rules.brokers(), pin, PinChange::dynamic).contains(pin.to())) {
+                rules.toStatedTime(pin.scope(), pin.key(), pin.to()).ifPresent(missedChanges::add);
             }
         }
-        List<String> reasons = missed.stream()
+        List<String> reasons = missedChanges.stream()
                 .filter(PinChange::isRaise)
                 .distinct()
                 .map(PinUpdates::unplanned)
@@ -110,33 +131,39 @@ record PinUpdates(RunContext context) {
         }
     }
 
-    /** Says which dynamic times a run that ends early leaves in effect. Without the brokers' answers, it names each that may have changed. */
-    void warnOfEarlyEnd(Supplier<Observed<Map<Integer, BrokerSettings>>> read) {
-        List<PinChange> pins = PinChange.parse(recorded());
+    /** Warns, for a call that ends early, which of the run's changes of pins are in effect and which are not. */
+    void warnOfEarlyEnd(Supplier<Observed<Map<Integer, BrokerSettings>>> readBrokerSettings) {
+        List<PinChange> pins = PinChange.parse(journaledChanges());
         Map<Integer, BrokerSettings> brokers =
-                pins.isEmpty() ? Map.of() : RequiredReads.attempt(read).orElse(Map.of());
+                pins.isEmpty() ? Map.of() : RequiredReads.attempt(readBrokerSettings).orElse(Map.of());
         for (PinChange pin : pins) {
-            Set<Long> found = times(brokers, pin, PinChange::dynamic);
-            if (found.contains(pin.to()) || (found.isEmpty() && wasAttempted(pin))) {
+            Set<Long> dynamicTimes = distinctTimes(brokers, pin, PinChange::dynamic);
+            // If no broker reports a time, the journal decides: a change that was attempted may be in effect.
+            if (dynamicTimes.contains(pin.to()) || (dynamicTimes.isEmpty() && wasAttempted(pin))) {
                 context.tracker()
-                        .warn("The change of " + pin.describe() + (found.isEmpty() ? " may be" : " is")
+                        .warn("The change of " + pin.describe() + (dynamicTimes.isEmpty() ? " may be" : " is")
                                 + " in effect, although the run did not finish. It overrides the files. "
                                 + pin.reversed().remedy() + ".");
-            } else if (found.isEmpty() || found.contains(pin.from())) {
+            } else if (dynamicTimes.isEmpty() || dynamicTimes.contains(pin.from())) {
                 context.tracker().warn("The change of " + pin.describe() + " is not in effect.");
             }
         }
     }
 
+    /** Returns the reason for ending a run whose plan lacks a necessary raise, with the call that makes the change by hand. */
     static String unplanned(PinChange pin) {
         return "The plan does not change " + pin.describe() + ", so the new time in the files has no effect. Call "
                 + pin.call() + ", then repeat the call.";
     }
 
-    /** Restores the pins that the run has shortened. Can be repeated. */
+    /**
+     * Raises the pins that the run has shortened to their previous times. A pin that the run has raised stays, with a warning, because
+     * shortening it could delete records. Can be repeated.
+     */
     void rollBack() {
-        for (PinChange pin : PinChange.parse(recorded())) {
-            if (!times(pin, PinChange::dynamic).contains(pin.to())) {
+        for (PinChange pin : PinChange.parse(journaledChanges())) {
+            if (!readTimes(pin, PinChange::dynamic).contains(pin.to())) {
+                // The change is not in effect: it was never made, or was undone or replaced since.
                 continue;
             }
             if (pin.isRaise()) {
@@ -144,24 +171,28 @@ record PinUpdates(RunContext context) {
                         .warn("The rollback does not change " + pin.reversed().describe()
                                 + ", because that could delete records. It overrides the files, also after later restarts. "
                                 + pin.reversed().remedy() + ".");
-            } else if (planned().contains(pin) || wasAttempted(pin)) {
-                write(pin.reversed());
+            } else if (plannedChanges().contains(pin) || wasAttempted(pin)) {
+                writeIfUnchanged(pin.reversed());
             }
         }
     }
 
-    /** Leaves a value that somebody else has changed or removed. */
-    private void write(PinChange pin) {
+    /**
+     * Changes the dynamic value, and waits until the brokers report it. Writes nothing unless the pin still has its old time, so that a
+     * value which somebody else has changed or removed is left alone. See {@link #blockOrWarnOfUnwrittenChange} for a change that cannot be made.
+     */
+    private void writeIfUnchanged(PinChange pin) {
         context.signals().safePoint(context.tracker());
-        Set<Long> found = times(pin, PinChange::dynamic);
-        if (!found.equals(Set.of(pin.from()))) {
-            if (found.stream().anyMatch(time -> new PinChange(pin.scope(), pin.key(), time, pin.to()).isRaise())) {
-                notWritten(pin, "it was changed to " + Text.and(found) + " after the plan was made");
+        Set<Long> dynamicTimes = readTimes(pin, PinChange::dynamic);
+        if (!dynamicTimes.equals(Set.of(pin.from()))) {
+            // The skipped change is reported only if the pin still exists and is shorter than the new time.
+            if (dynamicTimes.stream().anyMatch(time -> new PinChange(pin.scope(), pin.key(), time, pin.to()).isRaise())) {
+                blockOrWarnOfUnwrittenChange(pin, "it was changed to " + Text.and(dynamicTimes) + " after the plan was made");
             }
             return;
         }
-        if (read().values().stream().anyMatch(broker -> BrokerRelease.mayRun(broker, "2.1", "2.4"))) {
-            notWritten(pin, "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)");
+        if (readBrokerSettings().values().stream().anyMatch(broker -> BrokerRelease.mayRun(broker, "2.1", "2.4"))) {
+            blockOrWarnOfUnwrittenChange(pin, "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)");
             return;
         }
         context.journal().intend(Action.PINS, journalKey(pin), Map.of());
@@ -171,7 +202,7 @@ record PinUpdates(RunContext context) {
             if (AdminErrors.isTransient(e)) {
                 throw e;
             }
-            notWritten(pin, AdminErrors.reason(e));
+            blockOrWarnOfUnwrittenChange(pin, AdminErrors.reason(e));
             return;
         }
         context.await(
@@ -181,26 +212,29 @@ record PinUpdates(RunContext context) {
         context.tracker().note("Changed " + pin.describe());
     }
 
-    /** A pin that stays longer than the files deletes nothing, so it does not stop the run. */
-    private void notWritten(PinChange pin, String why) {
-        String text = "Could not change " + pin.describe() + ": " + why.replaceFirst("\\.$", "")
+    /**
+     * Ends the run if the change that could not be made is a raise, because the pin would go on deleting records that should be kept. For a
+     * shortening it only warns, because a pin that stays longer than the time in the files deletes nothing.
+     */
+    private void blockOrWarnOfUnwrittenChange(PinChange pin, String reason) {
+        String text = "Could not change " + pin.describe() + ": " + reason.replaceFirst("\\.$", "")
                 + ". The time in the files has no effect until you call " + pin.call() + ".";
         if (pin.isRaise()) {
-            throw new RunStoppedException(Outcome.BLOCKED, List.of(Reasons.from(text, why), "Then repeat the call."));
+            throw new RunStoppedException(Outcome.BLOCKED, List.of(Reasons.from(text, reason), "Then repeat the call."));
         }
         context.tracker().warn(text);
     }
 
     private boolean isApplied(PinChange pin) {
-        return times(pin, PinChange::dynamic).equals(Set.of(pin.to()));
+        return readTimes(pin, PinChange::dynamic).equals(Set.of(pin.to()));
     }
 
-    /** The distinct times of the online brokers to which the pin applies. */
-    private Set<Long> times(PinChange pin, BiFunction<BrokerSettings, String, Optional<Long>> time) {
-        return times(read(), pin, time);
+    /** Reads the online brokers, and returns the distinct times (dynamic, or in the file) of those to which the pin applies. */
+    private Set<Long> readTimes(PinChange pin, BiFunction<BrokerSettings, String, Optional<Long>> time) {
+        return distinctTimes(readBrokerSettings(), pin, time);
     }
 
-    private static Set<Long> times(
+    private static Set<Long> distinctTimes(
             Map<Integer, BrokerSettings> brokers,
             PinChange pin,
             BiFunction<BrokerSettings, String, Optional<Long>> time) {
@@ -211,36 +245,42 @@ record PinUpdates(RunContext context) {
         return times;
     }
 
-    private Map<Integer, BrokerSettings> read() {
+    private Map<Integer, BrokerSettings> readBrokerSettings() {
         return new RequiredReads(context).read("the brokers' retention", context.gateway()::brokerSettings);
     }
 
-    private Map<String, String> recorded() {
+    /** Returns the run's changes of pins from the journal, in the format of {@link PinChange#store}. */
+    private Map<String, String> journaledChanges() {
         Map<String, String> pins =
                 new TreeMap<>(context.journal().intent(Action.PINS, "").orElse(Map.of()));
+        // Drops the fields that the journal adds to every intent. The name of a pin is SCOPE/KEY.
         pins.keySet().removeIf(name -> !name.contains("/"));
         return pins;
     }
 
-    private List<PinChange> planned() {
+    private List<PinChange> plannedChanges() {
         return PinChange.parse(context.plan().pinChanges());
     }
 
+    /** Whether this run or an earlier one has journaled the intent to write this change. */
     private boolean wasAttempted(PinChange pin) {
         return context.journal().intentOfAnyRun(Action.PINS, journalKey(pin)).isPresent();
     }
 
-    /** Includes a planned raise that the operator has undone after an early end. */
-    private List<PinChange> pending() {
-        return PinChange.parse(recorded()).stream()
+    /**
+     * Returns the journaled changes that have no result yet. A planned raise is pending again if the pin is back at its old time, as when
+     * the operator has undone the raise after a call ended early.
+     */
+    private List<PinChange> pendingChanges() {
+        return PinChange.parse(journaledChanges()).stream()
                 .filter(pin -> !context.journal().isDone(Action.PINS, journalKey(pin))
                         || (pin.isRaise()
-                                && planned().contains(pin)
-                                && times(pin, PinChange::dynamic).equals(Set.of(pin.from()))))
+                                && plannedChanges().contains(pin)
+                                && readTimes(pin, PinChange::dynamic).equals(Set.of(pin.from()))))
                 .toList();
     }
 
-    private void done(PinChange pin) {
+    private void recordDone(PinChange pin) {
         context.journal().done(Action.PINS, journalKey(pin), Map.of());
     }
 

@@ -28,13 +28,20 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks before the first stop that what a plan assumed still holds. It may have been saved days ago. */
+/**
+ * Checks that what a plan assumed still holds. {@link ForwardRolls} calls it before the run's first stop. It surveys the cluster again,
+ * plans again with the same request, and compares the two. A plan may have been saved days ago, so without this check the run could act on
+ * other nodes, releases or configs than those that were judged.
+ *
+ * <p>{@link FeatureFinalizer} uses a narrower check, {@link #requireExecutable}.
+ */
 public record Preconditions(RunContext context) {
     /**
-     * The pre-stop check waits for the first six to pass. The others depend on how the plan's observer was configured, or are
-     * compared with the plan here.
+     * The checks whose failure in the fresh plan does not end the run. The first six concern the cluster's current health, which is left to
+     * the check before each stop, because that can wait. The others depend on how the plan's observer was configured, or are replaced here
+     * by a comparison with the plan.
      */
-    private static final Set<PreflightCheck> NOT_REPEATED = Set.of(
+    private static final Set<PreflightCheck> CHECKS_NOT_REPEATED = Set.of(
             PreflightCheck.NODES,
             PreflightCheck.AVAILABILITY,
             PreflightCheck.REDUNDANCY,
@@ -46,29 +53,34 @@ public record Preconditions(RunContext context) {
             PreflightCheck.KNOWN_ISSUES,
             PreflightCheck.TRAFFIC);
 
+    /** Ends the run if the cluster no longer matches the plan, or if the same request would be blocked now. */
     void require() {
-        require("The plan's preconditions no longer hold, so no node was stopped.", this::violations);
+        requireNoViolations("The plan's preconditions no longer hold, so no node was stopped.", this::findViolations);
     }
 
-    /** A plan that was made in the middle of a roll is not executable. It may finalize once the checks that it failed pass. */
+    /**
+     * Ends a finalization whose plan is not executable, unless the checks that the plan failed pass now. A plan that was made in the middle
+     * of a roll fails checks because nodes are down or already upgraded, and must still be able to finalize later.
+     */
     void requireExecutable() {
         UpgradePlan plan = context.plan();
         if (!plan.isExecutable()) {
-            require(
+            requireNoViolations(
                     "The plan is not executable, so nothing was finalized.",
-                    () -> stillBlocking(plan.preflight(), replan(survey()).preflight()));
+                    () -> stillBlocking(plan.preflight(), replan(surveyCluster()).preflight()));
         }
     }
 
+    /** Describes the blocking findings of the fresh report whose checks also blocked the plan. */
     public static List<String> stillBlocking(PreflightReport planned, PreflightReport fresh) {
         return fresh.blocking().stream()
-                .filter(now -> planned.blocking().stream().anyMatch(before -> before.check() == now.check()))
+                .filter(freshFinding -> planned.blocking().stream().anyMatch(plannedFinding -> plannedFinding.check() == freshFinding.check()))
                 .map(PreflightFinding::describe)
                 .toList();
     }
 
-    private void require(String headline, Supplier<List<String>> check) {
-        // One call that times out can fail a check, so a failure must be seen twice.
+    private void requireNoViolations(String headline, Supplier<List<String>> check) {
+        // A single call that times out can fail a check, so only a failure in two consecutive polls counts.
         List<String> violations = context.poller()
                 .maxPolls(2)
                 .until("the preconditions of the plan", check, List::isEmpty)
@@ -81,7 +93,7 @@ public record Preconditions(RunContext context) {
         }
     }
 
-    private UpgradeSurvey survey() {
+    private UpgradeSurvey surveyCluster() {
         return new RequiredReads(context)
                 .read(
                         "the cluster",
@@ -93,9 +105,9 @@ public record Preconditions(RunContext context) {
         return UpgradePlanner.targeting(context.plan().request()).plan(survey);
     }
 
-    private List<String> violations() {
+    private List<String> findViolations() {
         UpgradePlan plan = context.plan();
-        UpgradeSurvey survey = survey();
+        UpgradeSurvey survey = surveyCluster();
         ClusterIdCheck.haltIfOther(plan, survey.state());
         List<String> violations = new ArrayList<>();
         if (survey.era() != plan.era()) {
@@ -109,38 +121,45 @@ public record Preconditions(RunContext context) {
             violations.add("The plan does not include " + Text.named("node", added) + ".");
         }
         for (int node : plan.nodeIds()) {
-            otherRelease(plan.versions().get(node), survey.versions().get(node)).ifPresent(violations::add);
+            describeUnexpectedRelease(plan.versions().get(node), survey.versions().get(node)).ifPresent(violations::add);
         }
-        // The run does not have the plan's sockets and endpoints. A migration cannot begin in a KRaft cluster.
+        // The run lacks the sockets and endpoints with which the plan's observer asked the controllers, so a controller
+        // that cannot be read counts as not migrating. A migration cannot have begun since the plan was made, because
+        // none can begin in a KRaft cluster.
         Observed<Set<Integer>> migrating =
                 Observed.present(survey.migratingControllers().orElse(Set.of()));
-        UpgradePlan fresh =
+        UpgradePlan freshPlan =
                 replan(survey.toBuilder().migratingControllers(migrating).build());
+        // A pin that the plan does not raise would override the longer time that the request writes into the files.
         if (!plan.request().overrides().containsKey(PreflightCheck.CONFIGS)) {
-            List<PinChange> planned = PinChange.parse(plan.pinChanges());
-            PinChange.parse(fresh.pinChanges()).stream()
-                    .filter(pin -> pin.isRaise() && !planned.contains(pin))
+            List<PinChange> plannedPinChanges = PinChange.parse(plan.pinChanges());
+            PinChange.parse(freshPlan.pinChanges()).stream()
+                    .filter(pin -> pin.isRaise() && !plannedPinChanges.contains(pin))
                     .forEach(pin -> violations.add(PinUpdates.unplanned(pin)));
         }
-        fresh.preflight().blocking().stream()
-                .filter(finding -> !NOT_REPEATED.contains(finding.check()))
+        freshPlan.preflight().blocking().stream()
+                .filter(finding -> !CHECKS_NOT_REPEATED.contains(finding.check()))
                 .forEach(finding -> violations.add(finding.describe()));
         return violations;
     }
 
-    /** The plan's path and rollback are those of the release that it found. */
-    private Optional<String> otherRelease(@Nullable DetectedVersion planned, @Nullable DetectedVersion found) {
+    /**
+     * Describes a node of an upgrade that runs neither the release that the plan found nor the target. The plan's upgrade path and its
+     * rollback hold only for the release that it found.
+     */
+    private Optional<String> describeUnexpectedRelease(@Nullable DetectedVersion planned, @Nullable DetectedVersion found) {
         KafkaVersion target = context.plan().request().target().orElse(null);
         if (target == null || planned == null || found == null) {
             return Optional.empty();
         }
-        return differ(planned, found) && differ(DetectedVersion.ofExact(found.nodeId(), target, "the target"), found)
+        return areKnownToDiffer(planned, found) && areKnownToDiffer(DetectedVersion.ofExact(found.nodeId(), target, "the target"), found)
                 ? Optional.of("Expected node " + found.nodeId() + " to run " + planned.describe() + ", found "
                         + found.describe() + ".")
                 : Optional.empty();
     }
 
-    private static boolean differ(DetectedVersion one, DetectedVersion other) {
+    /** Compares the exact releases if both are known, and otherwise the release lines. An unknown release differs from none. */
+    private static boolean areKnownToDiffer(DetectedVersion one, DetectedVersion other) {
         return (one.exact().isPresent() && other.exact().isPresent())
                 ? !one.exact().equals(other.exact())
                 : (one.line().isPresent()

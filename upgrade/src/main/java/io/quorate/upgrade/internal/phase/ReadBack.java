@@ -27,25 +27,31 @@ import java.util.function.IntFunction;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Compares what the nodes report with what a roll was to give them. A broker reports the text of its file as it read it at the start,
- * beside the value in effect, so neither Kafka's parsing nor a dynamic value disturbs the comparison. What a node does not disclose
- * becomes a warning.
+ * Compares the settings and the release that nodes report with those that a roll should have given them. The run asks for one node's
+ * {@link #differences}, for example after its restart or to decide whether it needs one. At the end of a start or a rollback, it checks all
+ * nodes with {@link #require}. Without this, a run would succeed although the lifecycle edited a file that Kafka does not read, or
+ * something undid the change.
+ *
+ * <p>Beside the value in effect, a broker reports the text that it read from its file when it started. That text is compared, so neither
+ * Kafka's parsing nor a dynamic value causes a false difference. What cannot be compared, such as a password, only causes a warning.
  */
 public final class ReadBack {
-    private static final Duration PROBE = Duration.ofSeconds(5);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Kafka fills in each of them from the other. */
-    private static final Set<String> IDS = Set.of("broker.id", "node.id");
+    /** Kafka fills in each of these keys from the other, so a broker can report one that was removed from its file. */
+    private static final Set<String> NODE_ID_KEYS = Set.of("broker.id", "node.id");
 
     private final RunContext context;
     private final Roll roll;
-    private final IntFunction<ConfigChange> changes;
+    private final IntFunction<ConfigChange> expectedChanges;
 
-    /** The nodes to which each warning applies. */
-    private final Map<String, Set<Integer>> doubts = new TreeMap<>();
+    /** For each thing that could not be verified, the nodes concerned. Each entry becomes one warning. */
+    private final Map<String, Set<Integer>> nodesByUnverifiedItem = new TreeMap<>();
 
-    private final Map<String, Set<Integer>> overridden = new TreeMap<>();
+    /** For each warning that another value takes precedence over a new setting, the nodes concerned. */
+    private final Map<String, Set<Integer>> nodesByOverrideWarning = new TreeMap<>();
 
+    /** Expects the plan's settings, or the journaled previous ones if the roll is an undo roll. */
     ReadBack(RunContext context, Roll roll) {
         this(
                 context,
@@ -55,32 +61,35 @@ public final class ReadBack {
                         : context.plan().change(roll, node));
     }
 
-    /** For a roll whose changes are not in the plan. */
-    public ReadBack(RunContext context, Roll roll, IntFunction<ConfigChange> changes) {
+    /** Expects the given change on each node. This is for a migration, whose changes are not in the context's plan. */
+    public ReadBack(RunContext context, Roll roll, IntFunction<ConfigChange> expectedChanges) {
         this.context = context;
         this.roll = roll;
-        this.changes = changes;
+        this.expectedChanges = expectedChanges;
     }
 
-    /** The settings that are proven to differ; none if the node cannot be asked now. */
+    /** Describes the settings that are proven to differ. A node that cannot be asked now has none, so an empty list proves nothing. */
     public List<String> differences(int nodeId) {
         try {
-            return isAsked(nodeId) && context.gateway().answers(nodeId, PROBE) ? compare(nodeId) : List.of();
+            return hasSettingsToCompare(nodeId) && context.gateway().answers(nodeId, PROBE_TIMEOUT) ? compareSettings(nodeId) : List.of();
         } catch (KafkaException e) {
             return List.of();
         }
     }
 
-    /** Ends the run unless every node of the roll reports its release and settings, as far as it discloses them. */
+    /**
+     * Ends the run if a node of the roll reports another release or other settings than expected, or cannot be read in time. Otherwise
+     * warns of new settings that are overridden, and of everything that could not be verified.
+     */
     void require() {
-        Map<Integer, List<String>> read = new TreeMap<>();
+        Map<Integer, List<String>> differencesByNode = new TreeMap<>();
         context.await("every node to report its settings", context.settings().gateTimeout(), () -> roll.steps().stream()
-                .filter(step -> !read.containsKey(step.nodeId()))
-                .flatMap(step -> read(step.nodeId(), read).stream())
+                .filter(step -> !differencesByNode.containsKey(step.nodeId()))
+                .flatMap(step -> tryToCollectDifferences(step.nodeId(), differencesByNode).stream())
                 .toList());
         List<String> reasons = new ArrayList<>();
-        read.forEach((node, differences) -> {
-            roll.version().flatMap(release -> otherRelease(node, release)).ifPresent(reasons::add);
+        differencesByNode.forEach((node, differences) -> {
+            roll.version().flatMap(release -> checkRelease(node, release)).ifPresent(reasons::add);
             reasons.addAll(differences);
         });
         if (!reasons.isEmpty()) {
@@ -88,62 +97,66 @@ public final class ReadBack {
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
         if (roll.purpose() != Roll.Purpose.BACK) {
-            new UnverifiedListeners(context, roll).report(this::doubt);
+            new UnverifiedListeners(context, roll).report(this::noteUnverified);
         }
-        overridden.forEach(
+        nodesByOverrideWarning.forEach(
                 (text, nodes) -> context.tracker().warn("On " + Text.named("node", nodes) + ", " + text + "."));
-        doubts.forEach((doubt, nodes) ->
-                context.tracker().warn("Not verified on " + Text.named("node", nodes) + ": " + doubt + "."));
+        nodesByUnverifiedItem.forEach((item, nodes) ->
+                context.tracker().warn("Not verified on " + Text.named("node", nodes) + ": " + item + "."));
     }
 
-    /** Adds the node's differences to {@code read}, or returns why it has to be asked again. */
-    private Optional<String> read(int nodeId, Map<Integer, List<String>> read) {
-        Set<String> keys = Changes.keys(wanted(nodeId));
+    /** Puts the node's differences into the map and collects its warnings, or returns why the node has to be asked again. */
+    private Optional<String> tryToCollectDifferences(int nodeId, Map<Integer, List<String>> differencesByNode) {
+        Set<String> keys = Changes.keys(expectedChange(nodeId));
         try {
-            List<String> differences = isAsked(nodeId) ? compare(nodeId) : List.of();
+            List<String> differences = hasSettingsToCompare(nodeId) ? compareSettings(nodeId) : List.of();
             if (context.plan().brokerIds().contains(nodeId)) {
                 noteOverrides(nodeId);
             } else if (!keys.isEmpty()) {
-                doubt(nodeId, Text.and(keys) + ", because a dedicated controller cannot be asked for its settings");
+                noteUnverified(nodeId, Text.and(keys) + ", because a dedicated controller cannot be asked for its settings");
             }
             noteUnknownPreviousValues(nodeId);
-            read.put(nodeId, differences);
+            differencesByNode.put(nodeId, differences);
         } catch (KafkaException e) {
+            // A denied or unsupported read will not succeed later, so it only causes a warning. Any other failure,
+            // including a failed login, is tried again.
             if (AdminErrors.isFailedLogin(e)
                     || !Set.of(AdminErrors.Kind.DENIED, AdminErrors.Kind.UNSUPPORTED)
                             .contains(AdminErrors.classify(e))) {
                 return Optional.of("could not read the settings of node " + nodeId + ": " + AdminErrors.reason(e));
             }
-            doubt(nodeId, "the settings, because they could not be read: " + AdminErrors.reason(e));
-            read.put(nodeId, List.of());
+            noteUnverified(nodeId, "the settings, because they could not be read: " + AdminErrors.reason(e));
+            differencesByNode.put(nodeId, List.of());
         }
         return Optional.empty();
     }
 
-    private boolean isAsked(int nodeId) {
-        return context.plan().brokerIds().contains(nodeId) && !wanted(nodeId).isEmpty();
+    private boolean hasSettingsToCompare(int nodeId) {
+        return context.plan().brokerIds().contains(nodeId) && !expectedChange(nodeId).isEmpty();
     }
 
-    private ConfigChange wanted(int nodeId) {
-        return changes.apply(nodeId);
+    private ConfigChange expectedChange(int nodeId) {
+        return expectedChanges.apply(nodeId);
     }
 
-    private List<String> compare(int nodeId) {
-        ConfigChange wanted = wanted(nodeId);
-        Map<String, Optional<String>> reported = context.gateway().staticSettings(nodeId, Changes.keys(wanted));
+    /** Reads the broker's settings and describes those that differ. Collects a warning for each value that cannot be compared. */
+    private List<String> compareSettings(int nodeId) {
+        ConfigChange expectedChange = expectedChange(nodeId);
+        Map<String, Optional<String>> reported = context.gateway().staticSettings(nodeId, Changes.keys(expectedChange));
         List<String> differences = new ArrayList<>();
-        Map<String, Set<String>> unverified = new TreeMap<>();
-        for (String key : Changes.keys(wanted)) {
-            String expected = wanted.set().get(key);
+        Map<String, Set<String>> unverifiedKeysByReason = new TreeMap<>();
+        for (String key : Changes.keys(expectedChange)) {
+            String expected = expectedChange.set().get(key);
             Optional<String> found = reported.getOrDefault(key, Optional.of(Secrets.HIDDEN));
+            // A key that the roll removes must be absent. A key that it sets must be present, with that value.
             if (expected == null
-                    ? found.isPresent() && !IDS.contains(key)
-                    : found.isEmpty() || differs(key, expected, found.get(), unverified)) {
-                differences.add("Node " + nodeId + " runs with " + show(key, found) + ", expected "
-                        + show(key, Optional.ofNullable(expected)) + ".");
+                    ? found.isPresent() && !NODE_ID_KEYS.contains(key)
+                    : found.isEmpty() || differsOrNoteUnverified(key, expected, found.get(), unverifiedKeysByReason)) {
+                differences.add("Node " + nodeId + " runs with " + describeSetting(key, found) + ", expected "
+                        + describeSetting(key, Optional.ofNullable(expected)) + ".");
             }
         }
-        unverified.forEach((why, keys) -> doubt(nodeId, "the value of " + eachOf(keys) + ", which is set but " + why));
+        unverifiedKeysByReason.forEach((reason, keys) -> noteUnverified(nodeId, "the value of " + eachOf(keys) + ", which is set but " + reason));
         return differences;
     }
 
@@ -151,16 +164,19 @@ public final class ReadBack {
         return Text.plural(keys.size(), "", "each of ") + Text.and(keys);
     }
 
-    /** A key whose values cannot be compared is added to {@code unverified}, under the reason. */
-    private static boolean differs(String key, String expected, String found, Map<String, Set<String>> unverified) {
+    /**
+     * Whether the values are proven to differ. If they cannot be compared, because one is hidden or the expected one refers to a variable,
+     * returns false and adds the key to the map, under that reason.
+     */
+    private static boolean differsOrNoteUnverified(String key, String expected, String found, Map<String, Set<String>> unverifiedKeysByReason) {
         if (normalize(expected).equals(normalize(found)) && !found.equals(Secrets.HIDDEN)) {
             return false;
         }
         if (found.equals(Secrets.HIDDEN) || expected.equals(Secrets.HIDDEN)) {
-            unverified.computeIfAbsent("not disclosed", why -> new TreeSet<>()).add(key);
+            unverifiedKeysByReason.computeIfAbsent("not disclosed", reason -> new TreeSet<>()).add(key);
         } else if (BrokerKeys.hasVariable(expected)) {
-            unverified
-                    .computeIfAbsent("refers to a variable", why -> new TreeSet<>())
+            unverifiedKeysByReason
+                    .computeIfAbsent("refers to a variable", reason -> new TreeSet<>())
                     .add(key);
         } else {
             return true;
@@ -173,41 +189,46 @@ public final class ReadBack {
         return value.strip().replaceAll("\\s*,\\s*", ",");
     }
 
-    private static String show(String key, Optional<String> value) {
+    private static String describeSetting(String key, Optional<String> value) {
         return value.map(text -> key + "=" + (Secrets.isSecret(key, text) ? Secrets.HIDDEN : text))
                 .orElse(key + " not set");
     }
 
+    /** Collects a warning for each new setting that is in the file but has no effect, because another value takes precedence. */
     private void noteOverrides(int nodeId) {
-        Set<String> keys = new TreeSet<>(wanted(nodeId).set().keySet());
-        // PinUpdates reports these.
+        Set<String> keys = new TreeSet<>(expectedChange(nodeId).set().keySet());
+        // PinUpdates reports the retention and roll times that have no effect.
         keys.removeIf(PinRules::isTime);
         if (roll.purpose() != Roll.Purpose.BACK && !keys.isEmpty()) {
-            context.gateway().overriddenSettings(nodeId, keys).forEach((key, other) -> overridden
+            context.gateway().overriddenSettings(nodeId, keys).forEach((key, other) -> nodesByOverrideWarning
                     .computeIfAbsent(
                             key + " has no effect, because " + other + " takes precedence", any -> new TreeSet<>())
                     .add(nodeId));
         }
     }
 
+    /** After an undo roll, collects a warning for the keys whose previous values are unknown and so could not be compared. */
     private void noteUnknownPreviousValues(int nodeId) {
         if (roll.purpose() == Roll.Purpose.BACK && context.journal().touched().contains(nodeId)) {
             Collection<String> keys = new PreviousSettings(context, nodeId).unknown();
             if (!keys.isEmpty()) {
-                doubt(nodeId, "the restored value of " + eachOf(keys) + ", which the node does not disclose");
+                noteUnverified(nodeId, "the restored value of " + eachOf(keys) + ", which the node does not disclose");
             }
         }
     }
 
-    /** The lifecycle knows the exact release, and Kafka at most its line. */
-    private Optional<String> otherRelease(int nodeId, KafkaVersion release) {
+    /**
+     * Describes the node's release if it is not the expected one. The lifecycle may know the exact release. If it does not, at most the
+     * release line is compared, which is all that Kafka reveals, and a warning is collected.
+     */
+    private Optional<String> checkRelease(int nodeId, KafkaVersion release) {
         Optional<KafkaVersion> exact = context.status(nodeId).version();
         Optional<DetectedVersion> detected = exact.isPresent()
                 ? Optional.empty()
                 : Optional.ofNullable(context.gateway().versions(Set.of(nodeId)).get(nodeId))
                         .filter(found -> found.line().isPresent());
         if (exact.isEmpty()) {
-            doubt(
+            noteUnverified(
                     nodeId,
                     (detected.isEmpty() ? "the release" : "the patch release")
                             + ", because neither Kafka nor the lifecycle reports it");
@@ -219,7 +240,7 @@ public final class ReadBack {
                 .map(found -> "Node " + nodeId + " runs " + found + ", expected " + release + ".");
     }
 
-    private void doubt(int nodeId, String what) {
-        doubts.computeIfAbsent(what, key -> new TreeSet<>()).add(nodeId);
+    private void noteUnverified(int nodeId, String item) {
+        nodesByUnverifiedItem.computeIfAbsent(item, key -> new TreeSet<>()).add(nodeId);
     }
 }

@@ -29,28 +29,36 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Stops a rollback in which one of the {@link StartHazards} would delete records. Dynamic configs may have changed since the plan. */
+/**
+ * Ends a rollback that would delete records because of one of the {@link StartHazards}: Kafka bugs by which a starting KRaft broker uses a
+ * shorter retention than its configs say. The previous release may have such a bug, or the previous settings may trigger one.
+ *
+ * <p>The rollback calls this before its undo roll, and before it rolls back controllers to regain a quorum. The plan cannot decide it,
+ * because dynamic configs may have changed since the plan was made.
+ */
 record RollbackRetention(RunContext context, Roll back) {
+    /** Ends the run if a topic would lose records. If a broker would meet a bug but no records would be deleted, only warns. */
     void require() {
         if (context.plan().era() != Era.KRAFT) {
             return;
         }
-        Map<Integer, BrokerSettings> brokers = read();
-        Map<Integer, InheritedChange.Defaults> defaults = new TreeMap<>();
+        Map<Integer, BrokerSettings> brokers = readBrokerSettings();
+        Map<Integer, InheritedChange.Defaults> defaultsByBroker = new TreeMap<>();
         Set<String> causes = new TreeSet<>();
         for (int node : context.plan().brokerIds()) {
-            // A broker that is down is taken to be like the others, except for their own thread counts.
+            // A broker that is down is assumed to have the settings of another, without the thread counts that are set
+            // dynamically for that broker alone.
             Optional.ofNullable(brokers.get(node))
                     .or(() -> brokers.values().stream()
                             .findFirst()
                             .map(other -> StartHazards.without(other, Source.DYNAMIC_BROKER, ThreadCounts.KEYS)))
-                    .flatMap(broker -> atStart(node, broker, causes))
-                    .ifPresent(found -> defaults.put(node, found));
+                    .flatMap(broker -> predictDefaultsAndAddCause(node, broker, causes))
+                    .ifPresent(found -> defaultsByBroker.put(node, found));
         }
-        Set<String> victims = defaults.isEmpty() ? Set.of() : victims(defaults);
-        if (!victims.isEmpty()) {
+        Set<String> affectedTopics = defaultsByBroker.isEmpty() ? Set.of() : topicsThatLoseRecords(defaultsByBroker);
+        if (!affectedTopics.isEmpty()) {
             List<String> reasons = new ArrayList<>(List.of("The rollback would delete records of "
-                    + Text.named("topic", victims) + ", so no node was stopped."));
+                    + Text.named("topic", affectedTopics) + ", so no node was stopped."));
             reasons.addAll(causes);
             reasons.add("Then repeat the call.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
@@ -58,8 +66,12 @@ record RollbackRetention(RunContext context, Roll back) {
         causes.forEach(context.tracker()::warn);
     }
 
-    /** Does not wait for a cluster that may need this rollback in order to respond. */
-    private Map<Integer, BrokerSettings> read() {
+    /**
+     * Reads the settings of the online brokers. If none can be read, the run waits for them, unless a node is interrupted or down: the
+     * cluster may then need this very rollback in order to respond. In that case, and if the read was denied, it warns and returns no
+     * settings.
+     */
+    private Map<Integer, BrokerSettings> readBrokerSettings() {
         Observed<Map<Integer, BrokerSettings>> brokers = RequiredReads.attempt(context.gateway()::brokerSettings);
         if (brokers.orElse(Map.of()).isEmpty() && !brokers.isComplete()) {
             if (context.journal().interrupted().isEmpty()
@@ -74,50 +86,58 @@ record RollbackRetention(RunContext context, Roll back) {
         return brokers.orElse(Map.of());
     }
 
-    /** What topics should inherit from a broker that is rolled back, and what they would; empty if it meets no bug. */
-    private Optional<InheritedChange.Defaults> atStart(int node, BrokerSettings now, Set<String> causes) {
-        Optional<KafkaVersion> running = context.status(node).version();
-        if (!context.journal().isUpdated(node) && (back.version().isEmpty() || running.equals(back.version()))) {
+    /**
+     * Predicts how a broker starts after its rollback. If it would meet a bug, adds the cause and its remedy to {@code causes}, and returns
+     * the defaults that topics should inherit from it together with those that they would inherit. Otherwise returns empty.
+     */
+    private Optional<InheritedChange.Defaults> predictDefaultsAndAddCause(int node, BrokerSettings currentSettings, Set<String> causes) {
+        Optional<KafkaVersion> runningRelease = context.status(node).version();
+        if (!context.journal().isUpdated(node) && (back.version().isEmpty() || runningRelease.equals(back.version()))) {
+            // The rollback has nothing to undo on this broker.
             return Optional.empty();
         }
-        BrokerSettings restored = Changes.applied(new PreviousSettings(context, node).known(), now);
-        Optional<KafkaVersion> release = back.version().or(() -> running);
-        Optional<ThreadCounts.Jump> jump =
-                release.flatMap(known -> StartHazards.certainRejection(restored, known.line()));
-        if (jump.isPresent()) {
-            boolean isOwn = jump.get().perBroker();
-            causes.add("After the rollback, " + (isOwn ? "broker " + node + " rejects its" : "brokers reject their")
+        BrokerSettings restoredSettings = Changes.applied(new PreviousSettings(context, node).known(), currentSettings);
+        Optional<KafkaVersion> release = back.version().or(() -> runningRelease);
+        // First bug: a dynamic thread count is more than twice or less than half the one in the restored file, so the
+        // broker rejects it, and its other dynamic configs with it.
+        Optional<ThreadCounts.Jump> rejectedCount =
+                release.flatMap(known -> StartHazards.certainRejection(restoredSettings, known.line()));
+        if (rejectedCount.isPresent()) {
+            boolean isPerBroker = rejectedCount.get().perBroker();
+            causes.add("After the rollback, " + (isPerBroker ? "broker " + node + " rejects its" : "brokers reject their")
                     + " dynamic configs (" + ThreadCounts.BUG
-                    + "). Set " + (isOwn ? "that broker's" : "the cluster's") + " dynamic "
-                    + jump.get().key() + " to between half and twice its static value of "
-                    + jump.get().file() + " with quorate.configs().");
-            return Optional.of(InheritedChange.Defaults.of(restored, StartHazards.afterRejection(restored)));
+                    + "). Set " + (isPerBroker ? "that broker's" : "the cluster's") + " dynamic "
+                    + rejectedCount.get().key() + " to between half and twice its static value of "
+                    + rejectedCount.get().file() + " with quorate.configs().");
+            return Optional.of(InheritedChange.Defaults.of(restoredSettings, StartHazards.afterRejection(restoredSettings)));
         }
-        boolean resets = release.map(StartHazards::resetsRetention).orElseGet(() -> RetentionReset.mayAffect(now));
-        Optional<Long> lost = StartHazards.lostRetention(restored).filter(time -> resets);
-        lost.ifPresent(time -> causes.add(
+        // Second bug: with any dynamic log config, a retention in hours or minutes becomes seven days.
+        boolean mayResetRetention = release.map(StartHazards::resetsRetention).orElseGet(() -> RetentionReset.mayAffect(currentSettings));
+        Optional<Long> lostRetention = StartHazards.lostRetention(restoredSettings).filter(time -> mayResetRetention);
+        lostRetention.ifPresent(time -> causes.add(
                 "After the rollback, brokers with a dynamic log setting use seven days instead of their retention in hours or minutes ("
                         + RetentionReset.BUG + "). Pin the longest retention of any broker: "
                         + PinChange.call(PinChange.CLUSTER, RetentionReset.RETENTION, time) + "."));
-        return lost.map(time -> InheritedChange.Defaults.of(restored, StartHazards.withSevenDays(restored)));
+        return lostRetention.map(time -> InheritedChange.Defaults.of(restoredSettings, StartHazards.withSevenDays(restoredSettings)));
     }
 
-    private Set<String> victims(Map<Integer, InheritedChange.Defaults> defaults) {
-        ClusterState state = new RequiredReads(context).state("the topics", seen -> List.of(seen.topics()));
+    /** Returns the topics that hold records which they would lose under the predicted defaults. */
+    private Set<String> topicsThatLoseRecords(Map<Integer, InheritedChange.Defaults> defaultsByBroker) {
+        ClusterState state = new RequiredReads(context).state("the topics", observed -> List.of(observed.topics()));
         List<InheritedChange> changes =
-                InheritedChange.of(state, StartHazards.RETENTION, defaults, Optional.empty()).stream()
+                InheritedChange.of(state, StartHazards.RETENTION, defaultsByBroker, Optional.empty()).stream()
                         .filter(change -> change.risks().stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS))
                         .toList();
-        Map<String, Instant> oldest = context.gateway()
+        Map<String, Instant> oldestRecordByTopic = context.gateway()
                 .oldestRecords(
                         changes.stream().map(InheritedChange::topic).distinct().toList());
-        Set<String> victims = new TreeSet<>();
+        Set<String> affectedTopics = new TreeSet<>();
         for (InheritedChange change : changes) {
-            Instant first = oldest.get(change.topic().name());
-            if (first != null && change.losesRecords(first, state.observedAt(), bytes -> true)) {
-                victims.add(change.topic().name());
+            Instant oldestRecord = oldestRecordByTopic.get(change.topic().name());
+            if (oldestRecord != null && change.losesRecords(oldestRecord, state.observedAt(), bytes -> true)) {
+                affectedTopics.add(change.topic().name());
             }
         }
-        return victims;
+        return affectedTopics;
     }
 }

@@ -19,18 +19,24 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Finds the TLS listeners of brokers that a roll has changed, and to which it saw nobody connect. It sees its own client, the followers of a
- * broker, and those of the active controller.
+ * Finds the brokers' TLS listeners that a roll has changed and to which the run has observed no connection. {@link ReadBack} calls it at
+ * the end of a start, and turns each into a warning. Without that, a listener with a bad certificate could lock its clients out while the
+ * run reports a plain success.
+ *
+ * <p>The run can observe three kinds of connection: those of its own client, of a broker's followers, and of the quorum to the active
+ * controller.
  */
 record UnverifiedListeners(RunContext context, Roll roll) {
-    private static final Set<String> LISTS =
+    /** The settings whose value is a list with an entry for each listener. */
+    private static final Set<String> LISTENER_LIST_KEYS =
             Set.of(BrokerListeners.LISTENERS, BrokerListeners.ADVERTISED, BrokerListeners.PROTOCOLS);
 
-    void report(BiConsumer<Integer, String> doubt) {
+    /** Passes each unverified listener to the consumer, as the broker's id and the text for a warning. */
+    void report(BiConsumer<Integer, String> noteUnverified) {
         List<Integer> nodes = roll.steps().stream()
                 .filter(step -> step.role().isBroker())
                 .map(NodeStep::nodeId)
-                .filter(node -> keys(node).stream().anyMatch(key -> key.contains("ssl.") || LISTS.contains(key)))
+                .filter(node -> changedKeys(node).stream().anyMatch(key -> key.contains("ssl.") || LISTENER_LIST_KEYS.contains(key)))
                 .toList();
         if (nodes.isEmpty()) {
             return;
@@ -43,44 +49,49 @@ record UnverifiedListeners(RunContext context, Roll roll) {
         for (int node : nodes) {
             BrokerSettings settings = brokers.get(node);
             if (settings == null) {
-                doubt.accept(node, "the listeners, because their settings could not be read");
+                noteUnverified.accept(node, "the listeners, because their settings could not be read");
                 continue;
             }
             BrokerListeners listeners = new BrokerListeners(settings);
             listeners.entries(BrokerListeners.LISTENERS).keySet().stream()
-                    .filter(name -> listeners.usesTls(name) && isChanged(node, listeners, name))
-                    .filter(name -> state.filter(seen -> wasReached(seen, node, listeners, name))
+                    .filter(listenerName -> listeners.usesTls(listenerName) && isChanged(node, listeners, listenerName))
+                    .filter(listenerName -> state.filter(observed -> wasConnectionObserved(observed, node, listeners, listenerName))
                             .isEmpty())
-                    .forEach(name -> doubt.accept(
+                    .forEach(listenerName -> noteUnverified.accept(
                             node,
-                            "the TLS listener " + name
+                            "the TLS listener " + listenerName
                                     + ", because the run saw no connection to it. Test it with a new client"));
         }
     }
 
-    private Set<String> keys(int node) {
+    private Set<String> changedKeys(int node) {
         return Changes.keys(context.plan().change(roll, node));
     }
 
-    private boolean isChanged(int node, BrokerListeners listeners, String name) {
-        return keys(node).stream().anyMatch(key -> {
-            if (LISTS.contains(key)) {
-                String before = context.plan().previousSettings().getOrDefault(Changes.prefix(node) + key, "");
+    /** Whether the roll changes this listener's entry in one of the lists, a TLS setting of all listeners, or a TLS setting of this one. */
+    private boolean isChanged(int node, BrokerListeners listeners, String listenerName) {
+        return changedKeys(node).stream().anyMatch(key -> {
+            if (LISTENER_LIST_KEYS.contains(key)) {
+                String previousList = context.plan().previousSettings().getOrDefault(Changes.prefix(node) + key, "");
                 return !Objects.equals(
-                        BrokerListeners.parse(before).get(name),
-                        listeners.entries(key).get(name));
+                        BrokerListeners.parse(previousList).get(listenerName),
+                        listeners.entries(key).get(listenerName));
             }
-            return key.startsWith("ssl.") || key.startsWith(BrokerListeners.prefixed(name, "ssl."));
+            return key.startsWith("ssl.") || key.startsWith(BrokerListeners.prefixed(listenerName, "ssl."));
         });
     }
 
-    private boolean wasReached(ClusterState state, int node, BrokerListeners listeners, String name) {
+    /**
+     * Whether a connection to the listener is evident. It is the one that the run's client uses, or it serves replication and the followers
+     * were observed to fetch, or it serves the quorum and this node is the active controller.
+     */
+    private boolean wasConnectionObserved(ClusterState state, int node, BrokerListeners listeners, String listenerName) {
         return state.broker(node)
-                        .filter(broker -> listeners.isAdvertisedAt(name, broker.endpoint()))
+                        .filter(broker -> listeners.isAdvertisedAt(listenerName, broker.endpoint()))
                         .isPresent()
-                || (listeners.isForReplication(name)
+                || (listeners.isForReplication(listenerName)
                         && context.journal().isDone(Action.FOLLOWERS, String.valueOf(node)))
-                || (listeners.isForQuorum(name)
+                || (listeners.isForQuorum(listenerName)
                         && state.quorum()
                                 .value()
                                 .filter(quorum -> quorum.leadership().leaderId() == node)

@@ -35,9 +35,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
-/** One call of a run (start, finalize or roll back): the baseline, the work, the verification and the result. */
+/**
+ * Executes one call of a run (a start, a finalization or a rollback) on the run's own thread, which {@code RunLauncher} starts once it has
+ * accepted the call. This class records or loads the baseline, performs the call's {@link Work}, and verifies the cluster against the
+ * baseline. Upgrades, restarts and migrations differ in their {@code Work}.
+ *
+ * <p>It also turns every expected failure into an {@link UpgradeResult}, and journals the outcome. Without that, the operator would not
+ * learn which nodes are down, which changes remain in effect, and how to continue.
+ */
 public final class UpgradeRun {
-    private static final String LOST_TOKEN = "If no other coordinator is running, the nodes hold a higher fencing"
+    private static final String LOST_TOKEN_REMEDY = "If no other coordinator is running, the nodes hold a higher fencing"
             + " token than this journal. Use the journal of the earlier runs, or"
             + " write the higher number into the file 'token' of this journal.";
 
@@ -46,11 +53,14 @@ public final class UpgradeRun {
     private final Verifier verifier;
     private final Work work;
 
-    /** What a call does once the baseline is known. */
+    /** The part of a call that differs between an upgrade or restart and a migration. */
     public interface Work {
+        /** Runs the phases of the call once the baseline is known, and returns the outcome of a call that succeeds. */
         Outcome apply(Verifier verifier);
 
-        /** Restores nodes that keep the run from reading the cluster. */
+        /**
+         * Undoes the change on nodes that keep the run from reading the cluster. Called before the baseline, which may need such a read.
+         */
         default void unlock(Verifier verifier) {}
     }
 
@@ -61,16 +71,17 @@ public final class UpgradeRun {
         this.work = work;
     }
 
-    /** Whether a roll belongs to the part of an upgrade that can be rolled back. */
+    /** Whether a roll belongs to the part of an upgrade that can be rolled back. The other rolls finalize a ZooKeeper cluster. */
     static boolean isReversible(Roll roll) {
         return roll.purpose() != Roll.Purpose.PROTOCOL && roll.purpose() != Roll.Purpose.MESSAGE_FORMAT;
     }
 
+    /** Whether the plan leaves work for {@code finalizeUpgrade}: feature levels to raise, or rolls that cannot be rolled back. */
     public static boolean hasMore(UpgradePlan plan) {
         return !plan.finalization().isEmpty() || !plan.rolls().stream().allMatch(UpgradeRun::isReversible);
     }
 
-    /** Runs to the end, gives up the journal, and hands over the result. */
+    /** Runs the call to its end, closes the journal session, and completes the future with the result or with an unexpected failure. */
     public void complete(JournalSession session, CompletableFuture<UpgradeResult> completion) {
         UpgradeResult result = null;
         Throwable failure = null;
@@ -87,7 +98,7 @@ public final class UpgradeRun {
         } catch (RuntimeException e) {
             failure = failure == null ? e : failure;
         }
-        // Whoever waits for the end may open the journal at once.
+        // The future is completed last, because a caller that waits for it may open the journal again at once.
         if (failure == null) {
             completion.complete(result);
         } else {
@@ -95,26 +106,31 @@ public final class UpgradeRun {
         }
     }
 
+    /** Runs the call, maps an early end to an outcome with reasons, and reports what the call leaves behind. */
     private UpgradeResult run() {
         Instant began = context.time().now();
         Outcome outcome;
         List<String> reasons = List.of();
         new RunLogins(context).allowWaits();
         try (canary) {
-            outcome = act();
-        } catch (RunStoppedException halt) {
-            outcome = halt.outcome();
-            reasons = halt.reasons();
+            outcome = runWorkAndVerify();
+        } catch (RunStoppedException stopped) {
+            // A check or a signal has ended the run on purpose.
+            outcome = stopped.outcome();
+            reasons = stopped.reasons();
         } catch (FencedException e) {
+            // A node has refused the fencing token, because it knows a higher one.
             outcome = Outcome.FENCED;
-            reasons = List.of(String.valueOf(e.getMessage()), LOST_TOKEN);
+            reasons = List.of(String.valueOf(e.getMessage()), LOST_TOKEN_REMEDY);
         } catch (JournalOwnershipException e) {
+            // Another process has taken the journal over.
             outcome = Outcome.FENCED;
             reasons = List.of(String.valueOf(e.getMessage()));
         } catch (OperationInterruptedException e) {
             outcome = Outcome.DETACHED;
             reasons = List.of(String.valueOf(e.getMessage()));
         } catch (JournalException | KafkaException | ClusterObservationException e) {
+            // The journal or the cluster has failed. A denial or a failed login has a remedy of its own.
             outcome = Outcome.BLOCKED;
             reasons = List.of(
                     AdminErrors.reason(e),
@@ -123,22 +139,24 @@ public final class UpgradeRun {
                             ? RunStoppedException.remedy(AdminErrors.reason(e))
                             : "Repeat the call to continue.");
         }
+        // If an abort or a detach has cut the wait for a login short, that signal decides the outcome.
         if (outcome == Outcome.BLOCKED && context.signals().logins().givenUp().isPresent()) {
             outcome = context.signals().withoutLogin();
         }
         context.signals().logins().end();
         reasons = new ArrayList<>(reasons);
         if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
-            List<String> down = warnOfStoppedNodes();
+            // A result without reasons is a success, which names stopped nodes only in its warnings.
+            List<String> stoppedNodeWarnings = warnOfStoppedNodes();
             if (!reasons.isEmpty()) {
-                reasons.addAll(down);
+                reasons.addAll(stoppedNodeWarnings);
             }
         }
         if (outcome == Outcome.BLOCKED || outcome == Outcome.ABORTED || outcome == Outcome.DETACHED) {
             warnOfChangesInEffect(outcome);
         }
         reasons.replaceAll(reason -> Reasons.from(context.tracker().redact(reason), reason));
-        end(outcome, reasons);
+        recordEnd(outcome, reasons);
         return new UpgradeResult(
                 outcome,
                 context.journal().runId(),
@@ -149,40 +167,43 @@ public final class UpgradeRun {
                 context.tracker().timings());
     }
 
+    /** Warns of the new settings and changed pins that a start or a rollback leaves in effect when it ends early. */
     private void warnOfChangesInEffect(Outcome outcome) {
         if (context.journal().mode().equals(Optional.of(Mode.FINALIZE))) {
             return;
         }
-        List<Integer> updated = context.plan().nodeIds().stream()
+        List<Integer> updatedNodes = context.plan().nodeIds().stream()
                 .filter(node -> context.journal().isUpdated(node)
                         && !context.plan().change(node).isEmpty())
                 .toList();
-        if (!updated.isEmpty()) {
-            Set<String> keys = new TreeSet<>();
-            updated.forEach(node -> keys.addAll(Changes.keys(context.plan().change(node))));
-            boolean isCertain = Collections.disjoint(updated, context.journal().interrupted());
+        if (!updatedNodes.isEmpty()) {
+            Set<String> changedKeys = new TreeSet<>();
+            updatedNodes.forEach(node -> changedKeys.addAll(Changes.keys(context.plan().change(node))));
+            boolean isCertain = Collections.disjoint(updatedNodes, context.journal().interrupted());
             context.tracker()
-                    .warn("The run " + (isCertain ? "leaves" : "may have left") + " its change of " + Text.and(keys)
-                            + " on " + Text.named("node", updated) + ".");
+                    .warn("The run " + (isCertain ? "leaves" : "may have left") + " its change of " + Text.and(changedKeys)
+                            + " on " + Text.named("node", updatedNodes) + ".");
         }
-        // close() waits for a detached run, so that one does not ask the brokers.
+        // A detached run does not ask the brokers, because that would delay close(), which waits for the run.
         new PinUpdates(context)
                 .warnOfEarlyEnd(() -> outcome == Outcome.DETACHED
                         ? Observed.present(Map.of())
                         : context.gateway().brokerSettings());
     }
 
+    /** Warns of each node that the run has begun to restart and that is down, and returns those warnings. */
     private List<String> warnOfStoppedNodes() {
-        List<String> down = context.stoppedNodes().stream()
+        List<String> stoppedNodeWarnings = context.stoppedNodes().stream()
                 .map(node -> "Node " + node + " is down.")
                 .toList();
-        down.forEach(context.tracker()::warn);
-        return down;
+        stoppedNodeWarnings.forEach(context.tracker()::warn);
+        return stoppedNodeWarnings;
     }
 
-    private void end(Outcome outcome, List<String> reasons) {
+    /** Journals the outcome, and reports that the call has ended. */
+    private void recordEnd(Outcome outcome, List<String> reasons) {
         try {
-            // A fenced run no longer owns the journal, and a detached one ends like a killed one.
+            // A fenced run no longer owns the journal. A detached run leaves it as a killed process would.
             if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
                 context.journal().ended(outcome, reasons);
             }
@@ -192,7 +213,7 @@ public final class UpgradeRun {
         context.tracker().phase(RunPhase.ENDED, outcome + (reasons.isEmpty() ? "" : ": " + reasons.get(0)));
     }
 
-    private Outcome act() {
+    private Outcome runWorkAndVerify() {
         context.tracker().phase(RunPhase.PREPARING, "");
         new Downgrade(context, verifier).restoreLockedNodes();
         work.unlock(verifier);
@@ -202,9 +223,9 @@ public final class UpgradeRun {
         return outcome;
     }
 
-    /** The work of an upgrade or a restart. A migration has its own. */
-    public static Outcome work(RunContext planned, Mode mode, Verifier verifier) {
-        RunContext context = new Membership(planned).adjust(mode);
+    /** Runs the phases of an upgrade or a restart for this kind of call. A migration has a {@link Work} of its own. */
+    public static Outcome work(RunContext plannedContext, Mode mode, Verifier verifier) {
+        RunContext context = new Membership(plannedContext).adjust(mode);
         return switch (mode) {
             case ROLL -> {
                 new ForwardRolls(context, verifier).run();

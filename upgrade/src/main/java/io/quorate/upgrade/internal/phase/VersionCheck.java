@@ -19,7 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The proof that every node, also every controller, runs the target: asked of the node and of who started it. */
+/**
+ * Proves that every node, including every controller, runs the target release, and would not start next with one that cannot read the
+ * finalized metadata. It asks both Kafka and the lifecycle. {@link FeatureFinalizer} calls it before each step of a finalization, because a
+ * node with an older release may be unable to run after that step.
+ */
 final class VersionCheck {
     private final RunContext context;
 
@@ -27,40 +31,43 @@ final class VersionCheck {
         this.context = context;
     }
 
-    /** Ends the run unless it is proven; what is unknown is no proof. */
+    /** Ends the run unless the release of every node is proven. An unknown release is no proof. */
     void require() {
-        // A probe that timed out leaves a doubt too, so a doubt must be seen twice.
-        List<String> against = context.poller()
+        // A single probe that times out leaves a release unknown, so only a failure in two consecutive polls counts.
+        List<String> unprovenNodes = context.poller()
                 .maxPolls(2)
-                .until("the release of every node", this::doubts, List::isEmpty)
+                .until("the release of every node", this::describeUnprovenNodes, List::isEmpty)
                 .last();
-        if (!against.isEmpty()) {
+        if (!unprovenNodes.isEmpty()) {
             List<String> reasons = new ArrayList<>();
             reasons.add("Could not confirm that every node runs the target release, so the finalization was stopped.");
-            reasons.addAll(against);
+            reasons.addAll(unprovenNodes);
             reasons.add("Start a plan for the target release to upgrade these nodes, then finalize again. If a node"
                     + " that this run upgraded cannot report its release, override PreflightCheck.VERSIONS.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
-        requireNextReleases();
+        requireCompatibleNextStarts();
     }
 
-    /** A node runs the target only until its next start, if its template or symlink has been changed since. */
-    private void requireNextReleases() {
+    /**
+     * Ends the run if a node would start next with a release that does not support what is being finalized. A node runs the target only
+     * until its next start if its pod template or symlink has been changed since the roll.
+     */
+    private void requireCompatibleNextStarts() {
         UpgradePlan plan = context.plan();
         Map<String, Integer> levels = new TreeMap<>();
         plan.finalization().forEach(step -> levels.merge(step.feature(), step.toLevel(), Math::max));
         List<String> reasons = new ArrayList<>();
         for (int node : plan.nodeIds()) {
-            Optional<KafkaVersion> other = context.nextStart(node)
+            Optional<KafkaVersion> otherNextRelease = context.nextStart(node)
                     .flatMap(NextStart::release)
                     .filter(next -> !plan.request().target().equals(Optional.of(next)));
-            other.flatMap(next -> plan.era() == Era.KRAFT
+            otherNextRelease.flatMap(next -> plan.era() == Era.KRAFT
                             ? MetadataSupport.kraftObstacle(next, levels, ReleaseTable.builtIn())
                             : MetadataSupport.zooKeeperObstacle(
                                     next, plan.request().target().map(KafkaVersion::line)))
-                    .ifPresent(why -> reasons.add(
-                            "Node " + node + " would start with " + other.orElseThrow() + ", which " + why + "."));
+                    .ifPresent(obstacle -> reasons.add(
+                            "Node " + node + " would start with " + otherNextRelease.orElseThrow() + ", which " + obstacle + "."));
         }
         if (!reasons.isEmpty()) {
             reasons.add("The finalization was stopped. " + MetadataSupport.REMEDY + " Then finalize again.");
@@ -68,34 +75,39 @@ final class VersionCheck {
         }
     }
 
-    private List<String> doubts() {
-        List<String> doubts = new ArrayList<>();
+    private List<String> describeUnprovenNodes() {
+        List<String> unprovenNodes = new ArrayList<>();
         Optional<KafkaVersion> target = context.plan().request().target();
         if (target.isEmpty()) {
             return List.of("The plan has no target release.");
         }
-        Map<Integer, DetectedVersion> seen =
+        Map<Integer, DetectedVersion> detected =
                 context.gateway().versions(context.plan().nodeIds());
         for (int node : context.plan().nodeIds()) {
-            doubt(
+            describeIfUnproven(
                             node,
                             target.get(),
-                            seen.getOrDefault(node, DetectedVersion.unknown(node, "the node was not queried")))
-                    .ifPresent(doubts::add);
+                            detected.getOrDefault(node, DetectedVersion.unknown(node, "the node was not queried")))
+                    .ifPresent(unprovenNodes::add);
         }
-        return doubts;
+        return unprovenNodes;
     }
 
-    private Optional<String> doubt(int node, KafkaVersion target, DetectedVersion seen) {
+    /**
+     * Describes what is known of the node, unless its release is proven. Proof means that the node is running, that neither Kafka nor the
+     * lifecycle contradicts the target, and that at least one of them confirms it.
+     */
+    private Optional<String> describeIfUnproven(int node, KafkaVersion target, DetectedVersion detected) {
         NodeStatus status = context.lifecycle().status(node);
-        String what = "Node " + node + ": Kafka reports " + seen.describe() + " (" + seen.evidence()
+        String description = "Node " + node + ": Kafka reports " + detected.describe() + " (" + detected.evidence()
                 + "), the lifecycle reports " + status.describe() + ".";
-        boolean contradicted = (seen.line().isPresent() && !seen.line().get().equals(target.line()))
+        boolean isContradicted = (detected.line().isPresent() && !detected.line().get().equals(target.line()))
                 || status.version().filter(found -> !found.equals(target)).isPresent()
                 || !status.isRunning();
-        boolean isAccepted = context.plan().request().overrides().containsKey(PreflightCheck.VERSIONS)
+        // If the request overrides the VERSIONS check, a node that this run has updated counts as confirmed.
+        boolean isAcceptedByOverride = context.plan().request().overrides().containsKey(PreflightCheck.VERSIONS)
                 && context.journal().isUpdated(node);
-        boolean known = seen.line().isPresent() || status.version().isPresent() || isAccepted;
-        return contradicted || !known ? Optional.of(what) : Optional.empty();
+        boolean isConfirmed = detected.line().isPresent() || status.version().isPresent() || isAcceptedByOverride;
+        return isContradicted || !isConfirmed ? Optional.of(description) : Optional.empty();
     }
 }
