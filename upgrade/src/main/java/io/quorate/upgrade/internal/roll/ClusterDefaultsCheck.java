@@ -26,79 +26,92 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Stops a roll at the first broker that has lost dynamic configs in its restart: the cluster's defaults, or its own. A migration also stops
- * before a {@link KraftStart} that would lose records or listeners. Its rollback only warns.
+ * Stops a roll at the first broker that no longer uses its dynamic configs after its restart, be they the cluster's defaults or its own. A
+ * starting broker that rejects one of them can drop the others too (see {@link IgnoredDefaults}). It then runs with the values of its file,
+ * such as a shorter retention, and without this check the roll would do the same to every broker.
+ *
+ * <p>{@link NodeRoller} calls {@link #beforeStop} once the gate has admitted a wave, and {@link #afterStart} once its nodes have rejoined.
+ * Configs that the broker already ignored before its stop only cause a warning, and so does any loss in the rollback of a migration.
+ *
+ * <p>A migration also stops before a broker's first start in KRaft mode, if {@link KraftStart} finds that it would lose records or
+ * listeners.
  */
 record ClusterDefaultsCheck(RunContext context, Roll roll) {
     /** How long a change of the defaults may take to reach a broker. */
-    private static final Duration PROPAGATION = Duration.ofSeconds(10);
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Journals what the broker lacks already. A second attempt keeps the record of the first, which may have caused the loss. */
+    /** Checks a first start in KRaft mode, and journals the dynamic configs that the running broker already ignores. */
     void beforeStop(NodeStep step) {
         if (roll.purpose() == Roll.Purpose.KRAFT_MODE
                 && context.status(step.nodeId()).isRunning()) {
             requireSafeKraftStart(step.nodeId());
         }
         RunJournal journal = context.journal();
-        boolean isRepeated =
-                journal.interrupted().contains(step.nodeId()) && journal.isIntended(Action.SWAP, key(step));
+        // A second attempt keeps the entry of the first, because the first restart may have caused the loss.
+        boolean isRepeatedRestart =
+                journal.interrupted().contains(step.nodeId()) && journal.isIntended(Action.SWAP, restartKey(step));
         if (step.role().isBroker()
-                && !isRepeated
+                && !isRepeatedRestart
                 && context.status(step.nodeId()).isRunning()) {
-            String keys = String.join(
+            String ignoredKeys = String.join(
                     ",", context.gateway().ignoredDefaults(step.nodeId()).orElse(List.of()));
-            if (!keys.equals(recorded(step))) {
-                journal.intend(Action.IGNORED_DEFAULTS, key(step), Map.of("keys", keys));
+            if (!ignoredKeys.equals(recordedIgnoredKeys(step))) {
+                journal.intend(Action.IGNORED_DEFAULTS, restartKey(step), Map.of("keys", ignoredKeys));
             }
         }
     }
 
-    /** Dynamic configs may have changed since the plan, and a resumed run has not passed one. An offline broker is not held up. */
+    /**
+     * Repeats the plan's check, because dynamic configs may have changed since, and a resumed run need not have a plan that passed. An
+     * offline broker is not held up.
+     */
     private void requireSafeKraftStart(int node) {
         Map<Integer, BrokerSettings> brokers =
                 new RequiredReads(context).read("the configs of the brokers", context.gateway()::brokerSettings);
         if (!brokers.containsKey(node)) {
             return;
         }
-        List<PreflightFinding> found =
-                new KraftStart(brokers, context.plan().request().overrides()).findings(this::withRecords);
-        if (found.stream().anyMatch(PreflightFinding::blocks)) {
+        List<PreflightFinding> findings =
+                new KraftStart(brokers, context.plan().request().overrides()).findings(this::readSurveyWithOldestRecords);
+        if (findings.stream().anyMatch(PreflightFinding::blocks)) {
             List<String> reasons = new ArrayList<>();
-            found.forEach(finding -> reasons.add(finding.describe()));
+            findings.forEach(finding -> reasons.add(finding.describe()));
             reasons.add("Broker " + node
                     + " was not restarted in KRaft mode. Fix this and repeat the call, or call rollBack.");
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }
 
-    private UpgradeSurvey withRecords() {
-        ClusterState state = new RequiredReads(context).state("the topics", seen -> List.of(seen.topics()));
+    private UpgradeSurvey readSurveyWithOldestRecords() {
+        ClusterState state = new RequiredReads(context).state("the topics", observed -> List.of(observed.topics()));
         return UpgradeSurvey.builder(state, Era.KRAFT)
                 .oldestRecords(Observed.present(context.gateway()
                         .oldestRecords(state.topics().orElse(Map.of()).values())))
                 .build();
     }
 
+    /** Ends the run if the broker ignores a dynamic config that it did not ignore before. The next call checks the broker again. */
     void afterStart(NodeStep step) {
         if (!step.role().isBroker()) {
             return;
         }
         int node = step.nodeId();
-        List<String> before = List.of(recorded(step).split(",", -1));
+        List<String> ignoredBeforeStop = List.of(recordedIgnoredKeys(step).split(",", -1));
+        // A change that is still spreading looks like a loss, so give new keys some time to disappear.
         Observed<List<String>> ignored = context.poller()
-                .timeout(PROPAGATION)
-                .until("the cluster's defaults", () -> read(node), seen -> before.containsAll(seen.orElse(List.of())))
+                .timeout(PROPAGATION_TIMEOUT)
+                .until("the cluster's defaults", () -> readIgnoredKeys(node), observed -> ignoredBeforeStop.containsAll(observed.orElse(List.of())))
                 .last();
         ignored.gaps().forEach(gap -> context.tracker()
                 .warn("Could not check whether broker " + node + " uses its dynamic configs: " + gap.describe() + "."));
-        List<String> keys = ignored.orElse(List.of());
-        if (keys.isEmpty()) {
+        List<String> ignoredKeys = ignored.orElse(List.of());
+        if (ignoredKeys.isEmpty()) {
             return;
         }
         String text = "After its restart, broker " + node + " does not use the dynamic "
-                + Text.plural(keys.size(), "value", "values") + " of " + Text.list(keys) + ": " + IgnoredDefaults.REMEDY
+                + Text.plural(ignoredKeys.size(), "value", "values") + " of " + Text.list(ignoredKeys) + ": " + IgnoredDefaults.REMEDY
                 + ".";
-        if (!before.containsAll(keys) && !NodeUpdate.leavesKraft(roll)) {
+        if (!ignoredBeforeStop.containsAll(ignoredKeys) && !NodeUpdate.leavesKraft(roll)) {
             throw FailedRestart.CHECK_AGAIN.end(
                     context,
                     roll,
@@ -111,24 +124,24 @@ record ClusterDefaultsCheck(RunContext context, Roll roll) {
         context.tracker().warn(text);
     }
 
-    /** Waits out a transient failure. A missing permission only leaves a gap. */
-    private Observed<List<String>> read(int node) {
-        Observed<List<String>> seen = context.gateway().ignoredDefaults(node);
-        return seen.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED)
-                ? seen
+    /** Reads the keys that the broker ignores, and waits out a transient failure. A denied or unsupported read is returned as a gap. */
+    private Observed<List<String>> readIgnoredKeys(int node) {
+        Observed<List<String>> observed = context.gateway().ignoredDefaults(node);
+        return observed.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED)
+                ? observed
                 : Observed.present(
                         new RequiredReads(context).read("the configs of broker " + node, () -> context.gateway()
                                 .ignoredDefaults(node)));
     }
 
-    private String recorded(NodeStep step) {
+    private String recordedIgnoredKeys(NodeStep step) {
         return context.journal()
-                .intent(Action.IGNORED_DEFAULTS, key(step))
+                .intent(Action.IGNORED_DEFAULTS, restartKey(step))
                 .orElse(Map.of())
                 .getOrDefault("keys", "");
     }
 
-    private String key(NodeStep step) {
+    private String restartKey(NodeStep step) {
         return RunJournal.restartKey(roll.purpose().name(), step.nodeId());
     }
 }

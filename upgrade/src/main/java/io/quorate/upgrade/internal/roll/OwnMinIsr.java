@@ -17,53 +17,64 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Keeps the {@code min.insync.replicas} that a run has raised from blocking the rollback that lowers it again. */
+/**
+ * Keeps a {@code min.insync.replicas} that a run has raised from blocking the rollback that lowers it again. If the value has reached a
+ * topic's replication factor, the topic can spare no replica, and the gate would refuse to stop any of its brokers.
+ *
+ * <p>{@link PreStopCheck} passes every state that it reads through this class. Only the gate's view changes, and not the cluster, so the
+ * run warns that writes to those topics may stall.
+ */
 final class OwnMinIsr {
-    private static final String KEY = "min.insync.replicas";
+    private static final String MIN_ISR_KEY = "min.insync.replicas";
 
     private final RunContext context;
-    private final Set<String> reported = new TreeSet<>();
+    private final Set<String> reportedTopics = new TreeSet<>();
 
     OwnMinIsr(RunContext context) {
         this.context = context;
     }
 
-    /** The state for the gate: topics that can spare no replica because of this run may spare one. */
+    /**
+     * Returns the state for the gate, in which each topic that can spare no replica because of this run can spare one. The state is
+     * unchanged except in the rollback of a plan that changes this key.
+     */
     ClusterState lowered(ClusterState state) {
         if (!context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
                 || state.topicConfigs().value().isEmpty()
                 || context.plan().brokerIds().stream()
                         .noneMatch(node ->
-                                Changes.keys(context.plan().change(node)).contains(KEY))) {
+                                Changes.keys(context.plan().change(node)).contains(MIN_ISR_KEY))) {
             return state;
         }
         Map<String, String> baseline = context.journal().baseline();
         Map<String, ConfigSet> configs = new HashMap<>(state.topicConfigs().orElse(Map.of()));
-        Set<String> stalled = new TreeSet<>();
+        Set<String> exemptedTopics = new TreeSet<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
-            ConfigValue now = configs.getOrDefault(topic.name(), new ConfigSet(Map.of()))
+            ConfigValue currentMinIsr = configs.getOrDefault(topic.name(), new ConfigSet(Map.of()))
                     .values()
-                    .get(KEY);
-            int replicas = topic.partitions().stream()
+                    .get(MIN_ISR_KEY);
+            int replicationFactor = topic.partitions().stream()
                     .mapToInt(Partition::targetReplicationFactor)
                     .min()
                     .orElse(0);
-            int before = Integer.parseInt(baseline.getOrDefault(Verifier.MIN_ISR + topic.name(), "1"));
-            if (now != null
-                    && now.source() == ConfigValue.Source.STATIC_BROKER
-                    && before < replicas
-                    && replicas <= Integer.parseInt(now.value())
+            int minIsrBeforeRun = Integer.parseInt(baseline.getOrDefault(Verifier.MIN_ISR + topic.name(), "1"));
+            // The run is the cause if the value comes from a broker's file, and the topic had a replica to spare
+            // before the run. A topic that the policy lets go offline needs no exemption.
+            if (currentMinIsr != null
+                    && currentMinIsr.source() == ConfigValue.Source.STATIC_BROKER
+                    && minIsrBeforeRun < replicationFactor
+                    && replicationFactor <= Integer.parseInt(currentMinIsr.value())
                     && !context.plan().request().policy().interruptibleTopics().contains(topic.name())) {
                 configs.put(
                         topic.name(),
-                        new ConfigSet(Map.of(KEY, new ConfigValue(String.valueOf(replicas - 1), now.source()))));
-                stalled.add(topic.name());
+                        new ConfigSet(Map.of(MIN_ISR_KEY, new ConfigValue(String.valueOf(replicationFactor - 1), currentMinIsr.source()))));
+                exemptedTopics.add(topic.name());
             }
         }
-        if (reported.addAll(stalled)) {
+        if (reportedTopics.addAll(exemptedTopics)) {
             context.tracker()
-                    .warn("Writes with acks=all to " + Text.named("topic", stalled) + " may stall while a broker"
-                            + " restarts, because this run raised " + KEY + " to the number of replicas.");
+                    .warn("Writes with acks=all to " + Text.named("topic", exemptedTopics) + " may stall while a broker"
+                            + " restarts, because this run raised " + MIN_ISR_KEY + " to the number of replicas.");
         }
         return state.toBuilder()
                 .topicConfigs(Observed.of(configs, state.topicConfigs().gaps()))

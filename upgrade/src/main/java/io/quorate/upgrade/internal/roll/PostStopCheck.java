@@ -24,73 +24,79 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The poll right after a stop, when the node is down and nothing is replaced yet. Another node may have died since the last poll, and
- * what both held together is offline now. The remedy that is known to work is to start the node unchanged.
+ * Decides whether a node that has just been stopped must be started again unchanged. Another node may have died since the last poll, so
+ * that a partition or the quorum went down with this stop. Without this check, the outage would last through the update, and its end would
+ * depend on an untried release or setting. It also notices a lifecycle that stopped the process of another cluster.
  *
- * <p>An offline partition counts only if a node of the wave was in its ISR and it had a leader before. Partitions are not checked
- * where the policy allows their loss, or where no broker is left to ask.
+ * <p>{@link PreStopCheck} creates it from the last poll before the stop. {@link NodeRestart} calls {@link #lost} between the stop and the
+ * update. If there is a loss, it starts the node and ends the run as {@code BLOCKED}. The call is skipped for a lifecycle that updates a
+ * node before its stop.
+ *
+ * <p>One clean poll is enough to go on. An offline partition must show in several polls, and a lost quorum or an unreadable cluster must
+ * last 30 seconds, because the metadata lags. Partitions and the quorum are not checked where the policy allows their loss, or where no
+ * broker is left to ask.
  */
 final class PostStopCheck {
-    /** No election among controllers that are alive takes that long. */
-    private static final Duration ELECTION = Duration.ofSeconds(30);
+    /** No election among controllers that are alive takes this long. */
+    private static final Duration MAX_ELECTION_TIME = Duration.ofSeconds(30);
 
-    /** Every second between polls is one more without the node. */
-    private static final Duration POLL = Duration.ofMillis(500);
+    /** Short, because the node stays down while the check polls. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final RunContext context;
-    private final Optional<ClusterState> before;
+    private final Optional<ClusterState> stateBeforeStop;
     private final Set<Integer> wave;
     private volatile boolean hasFailedElection;
-    private Supplier<Optional<String>> rejection = Optional::empty;
+    private Supplier<Optional<String>> certificateRejection = Optional::empty;
 
-    private PostStopCheck(RunContext context, Optional<ClusterState> before, Set<Integer> wave) {
+    private PostStopCheck(RunContext context, Optional<ClusterState> stateBeforeStop, Set<Integer> wave) {
         this.context = context;
-        this.before = before;
+        this.stateBeforeStop = stateBeforeStop;
         this.wave = wave;
     }
 
-    /** For nodes that were down before the run looked: there is nothing to compare with. */
+    /** A check that never finds a loss: for a resumed restart, a revert, a repair, or a last poll that could not read the cluster. */
     static PostStopCheck open(RunContext context) {
         return new PostStopCheck(context, Optional.empty(), Set.of());
     }
 
-    /** For nodes that are stopped together, after a last poll. */
-    static PostStopCheck of(RunContext context, ClusterState before, Set<Integer> wave) {
-        return new PostStopCheck(context, Optional.of(before), Set.copyOf(wave));
+    /** A check for the nodes of one wave, which compares the cluster with its state in the last poll before their stop. */
+    static PostStopCheck of(RunContext context, ClusterState stateBeforeStop, Set<Integer> wave) {
+        return new PostStopCheck(context, Optional.of(stateBeforeStop), Set.copyOf(wave));
     }
 
-    /** Makes it a loss if a voter has rejected another, even though a leader was elected. Call it before the stop. */
+    /** Also reports a loss if a controller rejects another one's new certificate, even if a leader was elected. Call it before the stop. */
     void watchElection(Supplier<Optional<String>> rejected) {
-        rejection = rejected;
+        certificateRejection = rejected;
     }
 
-    /** Whether that happened, or the brokers responded to the last poll and found no active controller. */
+    /** Whether a certificate was rejected, or the brokers responded to the latest poll and found no active controller. */
     boolean hasFailedElection() {
         return hasFailedElection;
     }
 
-    /** Why a stopped node must be started as it was, and what to do then. */
+    /** Why a stopped node must be started unchanged, and what the operator should do then. */
     record Loss(String cause, String remedy) {}
 
-    /** What the stop of this node took away, seen in several polls. */
+    /** Polls until the stop of this node has proved harmless, which returns empty, or until a loss is confirmed. */
     Optional<Loss> lost(int nodeId) {
-        if (before.isEmpty()) {
+        if (stateBeforeStop.isEmpty()) {
             return Optional.empty();
         }
-        StopProof proof = new StopProof(context, before.get(), wave);
+        StopProof proof = new StopProof(context, stateBeforeStop.get(), wave);
         if (proof.stillRuns(nodeId)) {
             return Optional.of(new Loss(
-                    "node " + nodeId + " of cluster " + before.get().clusterId() + " still responds",
+                    "node " + nodeId + " of cluster " + stateBeforeStop.get().clusterId() + " still responds",
                     "The lifecycle stopped a different process: check that"
                             + " its hosts and node ids belong to this cluster."));
         }
-        if (!isAskable()) {
+        if (!shouldPollCluster()) {
             return Optional.empty();
         }
         Evidence evidence = new Evidence(nodeId);
         return context.signals()
-                .poller((polls, elapsed) -> POLL)
-                .until("the effect of a stop", evidence::poll, loss -> loss.isEmpty() || evidence.isFinal)
+                .poller((polls, elapsed) -> POLL_INTERVAL)
+                .until("the effect of a stop", evidence::poll, loss -> loss.isEmpty() || evidence.isLossConfirmed)
                 .last();
     }
 
@@ -98,57 +104,64 @@ final class PostStopCheck {
     private final class Evidence {
         private final int nodeId;
         private final Stopwatch waited = new Stopwatch(context.time());
-        private final Set<String> offline = new TreeSet<>();
+        private final Set<String> offlineInEveryRead = new TreeSet<>();
         private int polls;
-        private int topicReads;
+        private int completeTopicReads;
 
-        private boolean isFinal;
+        /** Whether the loss that the latest poll returned is certain, so that polling can end. */
+        private boolean isLossConfirmed;
 
         Evidence(int nodeId) {
             this.nodeId = nodeId;
         }
 
+        /** Returns what seems to be lost now, or empty if all is well, and decides whether that loss is confirmed. */
         Optional<Loss> poll() {
-            Optional<String> rejected = rejection.get();
+            // A rejected certificate needs no confirmation.
+            Optional<String> rejected = certificateRejection.get();
             if (rejected.isPresent()) {
-                isFinal = true;
+                isLossConfirmed = true;
                 hasFailedElection = true;
                 return Optional.of(new Loss(rejected.get(), "Call rollBack(plan)."));
             }
             List<Gap> gaps = new ArrayList<>();
-            Optional<String> quorum = Optional.empty();
+            Optional<String> quorumLoss = Optional.empty();
             try {
                 ClusterState now = context.gateway().observeReplicas();
+                // Only a complete read of the topics counts. A topic that was deleted meanwhile does not matter.
                 now.topics().gaps().stream()
                         .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                         .forEach(gaps::add);
                 if (gaps.isEmpty()) {
-                    count(offline(now, nodeId));
+                    recordTopicRead(newlyOfflinePartitions(now, nodeId));
                 }
-                quorum = lostQuorum(now, nodeId);
-                if (quorum.isPresent()) {
+                quorumLoss = describeQuorumLoss(now, nodeId);
+                if (quorumLoss.isPresent()) {
                     gaps.addAll(now.quorum().gaps());
                 }
             } catch (ClusterObservationException e) {
                 gaps.add(e.gap());
             }
             Optional<Gap> denied = RunStoppedException.denial(gaps);
-            hasFailedElection = quorum.isPresent() && denied.isEmpty();
+            hasFailedElection = quorumLoss.isPresent() && denied.isEmpty();
+            // A denied read is final too: the effect of the stop cannot be checked.
             if (denied.isPresent()) {
-                isFinal = true;
+                isLossConfirmed = true;
                 return Optional.of(new Loss(
                         Reasons.concat("a read was denied: ", denied.get().describe()),
                         RunStoppedException.remedy(denied.get().cause())));
             }
-            int needed = context.settings().polling().agreeing();
+            int requiredPolls = context.settings().polling().agreeing();
             polls++;
-            isFinal = (topicReads >= needed && !offline.isEmpty()) || (polls >= needed && waited.hasLasted(ELECTION));
-            Optional<String> cause = offline.isEmpty()
-                    ? quorum.or(() -> gaps.stream()
+            // Offline partitions are confirmed by enough complete reads. Any other loss must also outlast an election.
+            isLossConfirmed = (completeTopicReads >= requiredPolls && !offlineInEveryRead.isEmpty()) || (polls >= requiredPolls && waited.hasLasted(MAX_ELECTION_TIME));
+            // Name the offline partitions if there are any, otherwise the lost quorum, otherwise the failed read.
+            Optional<String> cause = offlineInEveryRead.isEmpty()
+                    ? quorumLoss.or(() -> gaps.stream()
                             .findFirst()
                             .map(gap -> "the cluster can no longer be read: " + gap.describe()))
-                    : Optional.of(Text.count(offline.size(), "partition has", "partitions have") + " no leader: "
-                            + Text.list(offline));
+                    : Optional.of(Text.count(offlineInEveryRead.size(), "partition has", "partitions have") + " no leader: "
+                            + Text.list(offlineInEveryRead));
             return cause.map(text -> new Loss(
                     text,
                     "Find out which other node failed at the same time. When every node"
@@ -156,31 +169,33 @@ final class PostStopCheck {
                             + (context.isPlainRestart() ? "." : " or roll back.")));
         }
 
-        private void count(Set<String> seen) {
-            if (topicReads++ == 0) {
-                offline.addAll(seen);
+        /** Counts a complete read of the topics, and keeps the partitions that were offline in every such read. */
+        private void recordTopicRead(Set<String> offlineNow) {
+            if (completeTopicReads++ == 0) {
+                offlineInEveryRead.addAll(offlineNow);
             } else {
-                offline.retainAll(seen);
+                offlineInEveryRead.retainAll(offlineNow);
             }
         }
     }
 
-    private boolean isAskable() {
+    private boolean shouldPollCluster() {
         RestartPolicy policy = context.plan().request().policy();
-        Set<Integer> left =
-                new TreeSet<>(before.map(ClusterState::onlineBrokers).orElse(Set.of()));
-        left.removeAll(wave);
-        return policy.level() != SafetyLevel.NONE && !left.isEmpty();
+        Set<Integer> remainingBrokers =
+                new TreeSet<>(stateBeforeStop.map(ClusterState::onlineBrokers).orElse(Set.of()));
+        remainingBrokers.removeAll(wave);
+        return policy.level() != SafetyLevel.NONE && !remainingBrokers.isEmpty();
     }
 
-    private Set<String> offline(ClusterState now, int nodeId) {
+    /** The partitions that have lost their leader since the last poll before the stop, and had this node in their ISR then. */
+    private Set<String> newlyOfflinePartitions(ClusterState now, int nodeId) {
         Set<String> offline = new TreeSet<>();
         RestartPolicy policy = context.plan().request().policy();
         if (!policy.level().demands(SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY)) {
             return offline;
         }
         for (Topic topic : now.topics().orElse(Map.of()).values()) {
-            Optional<Topic> earlier = before.flatMap(state -> state.topic(topic.name()))
+            Optional<Topic> earlier = stateBeforeStop.flatMap(state -> state.topic(topic.name()))
                     .filter(same -> same.id().equals(topic.id()));
             if (earlier.isEmpty() || policy.interruptibleTopics().contains(topic.name())) {
                 continue;
@@ -198,8 +213,9 @@ final class PostStopCheck {
         return offline;
     }
 
-    private Optional<String> lostQuorum(ClusterState now, int nodeId) {
-        boolean isVoter = before.flatMap(state -> state.quorum().value())
+    /** Describes the loss if this node is a voter and the quorum has no leader outside the stopped wave. */
+    private Optional<String> describeQuorumLoss(ClusterState now, int nodeId) {
+        boolean isVoter = stateBeforeStop.flatMap(state -> state.quorum().value())
                 .map(quorum -> quorum.isVoter(nodeId))
                 .orElse(false);
         if (!isVoter
@@ -207,12 +223,12 @@ final class PostStopCheck {
                 || context.plan().request().policy().quorumRule() == RestartPolicy.QuorumRule.MAY_BE_LOST) {
             return Optional.empty();
         }
-        boolean isLed = now.quorum()
+        boolean hasRunningLeader = now.quorum()
                 .value()
                 .map(MetadataQuorum::leadership)
                 .map(leadership -> leadership.leaderId() >= 0 && !wave.contains(leadership.leaderId()))
                 .orElse(false);
-        return isLed
+        return hasRunningLeader
                 ? Optional.empty()
                 : Optional.of("the quorum lost its leader"
                         + now.quorum().gaps().stream()

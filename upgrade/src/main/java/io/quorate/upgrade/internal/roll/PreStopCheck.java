@@ -33,106 +33,137 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Lets nodes be stopped when several polls in a row agree that it is safe, and never before. The polls follow each other quickly
- * while all is well. After a refusal, or an election that the run did not cause, they are far apart, so that the cluster has to stay
- * well for a while.
+ * Decides which nodes may be stopped next, and when. Without it, a stop could take a partition below its {@code min.insync.replicas}, or
+ * cost the quorum its majority. It has two entry points:
+ *
+ * <ul>
+ *   <li>{@link #await} is the first step of every wave. It polls until several polls in a row select the same nodes at the same quorum
+ *       epoch, because each broker learns of a change in its own time. The run ends as {@code BLOCKED} if that takes longer than
+ *       {@code gateTimeout}.
+ *   <li>{@link #check} is a single poll for given nodes. {@link NodeRoller} calls it right before the stop. It also judges the stop for a
+ *       revert, and a stop that is repeated after an outage of the host.
+ * </ul>
+ *
+ * <p>A poll allows a stop if no partition is being reassigned, the {@link RestartGate} accepts the metadata, the other nodes show
+ * {@link SignsOfLife}, and the nodes have no {@link UnfinishedCopies}. A <em>repair</em> is the restart of a broker that its followers
+ * cannot reach. For that stop, the gate counts the {@link LostFollowers} as in sync.
+ *
+ * <p>The polls follow each other quickly while all is well. After a refusal, a disagreement, or an election that the run did not cause,
+ * they are far apart, so that the cluster has to stay healthy for a while.
  */
 final class PreStopCheck {
     private final RunContext context;
     private final RestartGate gate;
-    private final RecentPolls recent;
-    private final OwnMinIsr minIsr;
+    private final RecentPolls recentPolls;
+    private final OwnMinIsr minIsrExemption;
 
-    /** The nodes at which an earlier call ended. */
-    private final Set<Integer> interrupted;
+    /** The nodes whose restart had begun, and was not recorded as done, when this check was created. */
+    private final Set<Integer> interruptedNodes;
 
-    /** For how long each broker has been seen without its followers. */
-    private final Map<Integer, Stopwatch> withoutFollowers = new HashMap<>();
+    /** For how long each broker has been observed without its followers. */
+    private final Map<Integer, Stopwatch> timeWithoutFollowers = new HashMap<>();
 
-    /** The quorum's epoch before the previous stop; empty if its leader was stopped, or nothing yet. */
-    private Optional<Integer> expectedEpoch = Optional.empty();
+    /**
+     * The quorum's epoch right before the previous stop. Empty if it is unknown, or if that stop included the quorum's leader and so had to
+     * cause an election.
+     */
+    private Optional<Integer> expectedQuorumEpoch = Optional.empty();
 
-    PreStopCheck(RunContext context, RecentPolls recent) {
+    PreStopCheck(RunContext context, RecentPolls recentPolls) {
         this.context = context;
         this.gate = context.plan().gate();
-        this.recent = recent;
-        this.minIsr = new OwnMinIsr(context);
-        this.interrupted = context.journal().interrupted();
+        this.recentPolls = recentPolls;
+        this.minIsrExemption = new OwnMinIsr(context);
+        this.interruptedNodes = context.journal().interrupted();
     }
 
-    /** Nodes that may be stopped, and the poll that said so. */
+    /** A wave that may be stopped, and the state of the cluster in the poll that allowed it. */
     record Admitted(Wave wave, ClusterState state) {}
 
-    /** Waits until the next wave may be stopped. */
-    Admitted await(Roll roll, Set<Integer> done) {
+    /**
+     * Waits until the next wave may be stopped, and returns it.
+     *
+     * @param excludedNodes the nodes that must not be selected, because they have restarted, are skipped or are deferred
+     */
+    Admitted await(Roll roll, Set<Integer> excludedNodes) {
         PollSettings polling = context.settings().polling();
         Agreement agreement = new Agreement();
         return context.signals()
                 .poller((polls, elapsed) -> agreement.isCalm ? polling.shortest() : polling.longest())
-                .until("the next wave", () -> agreement.poll(roll, done), Optional::isPresent)
+                .until("the next wave", () -> agreement.poll(roll, excludedNodes), Optional::isPresent)
                 .last()
                 .orElseThrow();
     }
 
-    /** What the polls of one wait have agreed on so far. */
+    /** Counts the consecutive polls that agree, during one wait for a wave. */
     private final class Agreement {
         private final Stopwatch waited = new Stopwatch(context.time());
-        private Optional<Poll> last = Optional.empty();
+        private Optional<Poll> previousPoll = Optional.empty();
+        /** Whether every poll so far has allowed the same stop at the expected epoch. Once false, the polls stay slow for this wait. */
         private boolean isCalm = true;
-        private int agreed;
+        private int agreeingPolls;
 
-        Optional<Admitted> poll(Roll roll, Set<Integer> done) {
+        /** Polls once. Returns the wave if enough polls agree on it, or empty to go on waiting. Ends the run at the timeout. */
+        Optional<Admitted> poll(Roll roll, Set<Integer> excludedNodes) {
+            // The operator's pause does not count towards the timeout, and the polls before it are out of date.
             if (context.signals().isPaused()) {
                 context.signals().safePoint(context.tracker());
                 waited.restart();
-                agreed = 0;
+                agreeingPolls = 0;
             }
             context.signals().safePoint(context.tracker());
-            int pauses = context.signals().logins().pauses();
-            Poll poll = read(roll, done);
-            if (pauses != context.signals().logins().pauses()) {
+            int loginWaitsBefore = context.signals().logins().pauses();
+            Poll poll = pollForNextWave(roll, excludedNodes);
+            // The same holds if the read had to wait for a login.
+            if (loginWaitsBefore != context.signals().logins().pauses()) {
                 waited.restart();
-                agreed = 0;
+                agreeingPolls = 0;
             }
-            Optional<Poll> other = last.filter(earlier -> !poll.agreesWith(earlier));
+            Optional<Poll> disagreeingPoll = previousPoll.filter(earlier -> !poll.agreesWith(earlier));
             isCalm &=
-                    poll.isOpen() && other.isEmpty() && expectedEpoch.orElse(poll.quorumEpoch()) == poll.quorumEpoch();
-            agreed = 1 + (other.isPresent() ? 0 : agreed) + (isCalm ? agreeingRecently(poll, roll, done) : 0);
-            recent.forget();
-            if (poll.isOpen() && agreed >= context.settings().polling().agreeing()) {
+                    poll.allowsStop() && disagreeingPoll.isEmpty() && expectedQuorumEpoch.orElse(poll.quorumEpoch()) == poll.quorumEpoch();
+            // A disagreement restarts the count. The polls that waited for the previous wave count too, but only once.
+            agreeingPolls = 1 + (disagreeingPoll.isPresent() ? 0 : agreeingPolls) + (isCalm ? countAgreeingRecentPolls(poll, roll, excludedNodes) : 0);
+            recentPolls.forget();
+            if (poll.allowsStop() && agreeingPolls >= context.settings().polling().agreeing()) {
                 context.tracker().control(RunControl.RUNNING, "");
                 return Optional.of(new Admitted(
                         poll.next().wave().orElseThrow(), poll.state().orElseThrow()));
             }
-            GateVerdict verdict = other.filter(earlier -> earlier.isOpen() && poll.isOpen())
-                    .map(poll::unlike)
+            // If two polls each allow a stop but disagree, the disagreement is the reason to wait.
+            GateVerdict verdict = disagreeingPoll.filter(earlier -> earlier.allowsStop() && poll.allowsStop())
+                    .map(poll::disagreementWith)
                     .orElse(poll.next().verdict());
-            last = Optional.of(poll);
-            if (!poll.isOpen() || !verdict.isSafe()) {
+            previousPoll = Optional.of(poll);
+            // The timeout applies only while there is a reason to wait, not while agreeing polls are being collected.
+            if (!poll.allowsStop() || !verdict.isSafe()) {
                 context.tracker().control(RunControl.AT_GATE, verdict.describe());
                 if (waited.hasLasted(context.settings().gateTimeout())) {
-                    throw blocked(verdict);
+                    throw gateTimeoutException(verdict);
                 }
             }
             return Optional.empty();
         }
     }
 
-    /** How many polls right before this one allow the same. They are judged with the configs of this one. */
-    private int agreeingRecently(Poll poll, Roll roll, Set<Integer> done) {
-        int agreed = 0;
-        for (ClusterState earlier : recent.inARow()) {
+    /**
+     * Counts how many of the {@link RecentPolls} right before this poll allow the same stop. They hold only brokers, ISRs and the quorum,
+     * so they are judged with the configs and reassignments of this poll.
+     */
+    private int countAgreeingRecentPolls(Poll poll, Roll roll, Set<Integer> excludedNodes) {
+        int agreeingPolls = 0;
+        for (ClusterState earlier : recentPolls.inARow()) {
             ClusterState merged = poll.state().orElseThrow().toBuilder()
                     .brokers(earlier.brokers())
                     .topics(earlier.topics())
                     .quorum(earlier.quorum())
                     .build();
-            agreed = judge(merged, roll, done).agreesWith(poll) ? agreed + 1 : 0;
+            agreeingPolls = selectWave(merged, roll, excludedNodes).agreesWith(poll) ? agreeingPolls + 1 : 0;
         }
-        return agreed;
+        return agreeingPolls;
     }
 
-    private RunStoppedException blocked(GateVerdict verdict) {
+    private RunStoppedException gateTimeoutException(GateVerdict verdict) {
         List<String> reasons = new ArrayList<>();
         reasons.add("The next node could not be stopped safely within "
                 + Text.duration(context.settings().gateTimeout()) + ". No node is down because of this run.");
@@ -140,12 +171,13 @@ final class PreStopCheck {
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
-    private Poll read(Roll roll, Set<Integer> done) {
+    /** Reads the cluster and selects the next wave. A failed read forbids the stop. A denied read, or another cluster id, ends the run. */
+    private Poll pollForNextWave(Roll roll, Set<Integer> excludedNodes) {
         try {
-            ClusterState state = minIsr.lowered(context.gateway().observe());
+            ClusterState state = minIsrExemption.lowered(context.gateway().observe());
             ClusterIdCheck.haltIfOther(context.plan(), state);
-            Poll poll = withProbes(judge(state, roll, done), state);
-            // Only the gaps that keep the gate closed: the policy may not need the others.
+            Poll poll = confirmByProbes(selectWave(state, roll, excludedNodes), state);
+            // A denied read ends the run only if it keeps the gate closed: the policy may not need the other reads.
             Set<GateReason> reasons = Set.copyOf(poll.next().verdict().reasons());
             RunStoppedException.ifDenied(
                     Stream.of(state.topics(), state.topicConfigs(), state.quorum(), state.reassignments())
@@ -155,19 +187,20 @@ final class PreStopCheck {
             return poll;
         } catch (ClusterObservationException e) {
             RunStoppedException.ifDenied(List.of(e.gap()));
-            return new Poll(new NextWave(Optional.empty(), unseen(e)), Optional.empty());
+            return new Poll(new NextWave(Optional.empty(), notObservedVerdict(e)), Optional.empty());
         }
     }
 
-    private Poll withProbes(Poll poll, ClusterState state) {
-        List<GateReason> reasons = poll.isOpen() ? probe(state, poll.nodes()) : List.of();
+    /** Withdraws the wave that the metadata allows if a probe finds a reason against it. */
+    private Poll confirmByProbes(Poll poll, ClusterState state) {
+        List<GateReason> reasons = poll.allowsStop() ? probeForObstacles(state, poll.nodes()) : List.of();
         return reasons.isEmpty()
                 ? poll
                 : new Poll(new NextWave(Optional.empty(), new GateVerdict(reasons)), poll.state());
     }
 
-    /** The reasons that the metadata does not show, so the nodes have to be asked. */
-    private List<GateReason> probe(ClusterState state, Set<Integer> nodes) {
+    /** Asks the nodes themselves for the reasons against a stop that the metadata does not show. */
+    private List<GateReason> probeForObstacles(ClusterState state, Set<Integer> nodes) {
         List<GateReason> reasons = new ArrayList<>(new SignsOfLife(context, state, nodes).missing());
         if (waitsForMoves()) {
             nodes.forEach(node -> reasons.addAll(new UnfinishedCopies(context.gateway(), state).on(node)));
@@ -180,44 +213,57 @@ final class PreStopCheck {
                 && context.plan().request().policy().level() != SafetyLevel.NONE;
     }
 
-    private Poll judge(ClusterState state, Roll roll, Set<Integer> done) {
-        List<GateReason> moving = reassignments(state);
+    /** Selects the next wave from this state: none during a reassignment, otherwise a repair that is due, otherwise a planned wave. */
+    private Poll selectWave(ClusterState state, Roll roll, Set<Integer> excludedNodes) {
+        List<GateReason> reassignmentReasons = reasonsFromReassignments(state);
         return new Poll(
-                moving.isEmpty()
-                        ? repair(state, roll, done).orElseGet(() -> NextWave.choose(gate, roll, state, done))
-                        : new NextWave(Optional.empty(), new GateVerdict(moving)),
+                reassignmentReasons.isEmpty()
+                        ? selectRepairWave(state, roll, excludedNodes).orElseGet(() -> NextWave.choose(gate, roll, state, excludedNodes))
+                        : new NextWave(Optional.empty(), new GateVerdict(reassignmentReasons)),
                 Optional.of(state));
     }
 
-    /** A broker that has lost its followers goes first, because they cannot be spared until they reach it again. */
-    private Optional<NextWave> repair(ClusterState state, Roll roll, Set<Integer> done) {
+    /**
+     * Selects a broker whose repair is due and passes the gate. It goes first, because its followers cannot be stopped safely until they
+     * reach it again.
+     */
+    private Optional<NextWave> selectRepairWave(ClusterState state, Roll roll, Set<Integer> excludedNodes) {
         return roll.steps().stream()
-                .filter(step -> !done.contains(step.nodeId()))
-                .flatMap(step -> dueRepair(state, roll, step.nodeId()).stream()
-                        .map(repaired -> gate.check(repaired, Set.of(step.nodeId()), Set.of()))
+                .filter(step -> !excludedNodes.contains(step.nodeId()))
+                .flatMap(step -> stateIfRepairIsDue(state, roll, step.nodeId()).stream()
+                        .map(stateForRepair -> gate.check(stateForRepair, Set.of(step.nodeId()), Set.of()))
                         .filter(GateVerdict::isSafe)
                         .map(safe -> new NextWave(
                                 Optional.of(new Wave(step.role(), Wave.Kind.REGULAR, List.of(step))), safe)))
                 .findFirst();
     }
 
-    /** If no earlier call ended at this broker, its followers may be cut off only briefly, or for a cause that no restart removes. */
-    private Optional<ClusterState> dueRepair(ClusterState state, Roll roll, int node) {
-        Optional<ClusterState> repaired = new LostFollowers(context, node).forRepair(state);
-        if (repaired.isEmpty() || interrupted.contains(node)) {
-            withoutFollowers.remove(node);
-            return repaired;
+    /**
+     * Returns the state by which the gate judges the repair of this broker, or empty if no repair is due. Also starts or resets the timer
+     * for its lost followers.
+     */
+    private Optional<ClusterState> stateIfRepairIsDue(ClusterState state, Roll roll, int node) {
+        Optional<ClusterState> stateForRepair = new LostFollowers(context, node).forRepair(state);
+        // No timer is needed if there is nothing to repair. The repair of an interrupted node is due at once.
+        if (stateForRepair.isEmpty() || interruptedNodes.contains(node)) {
+            timeWithoutFollowers.remove(node);
+            return stateForRepair;
         }
-        Stopwatch lost = withoutFollowers.computeIfAbsent(node, any -> new Stopwatch(context.time()));
+        // The followers may be cut off only briefly, or for a cause that no restart removes. So wait first, and repair
+        // only if this roll changes something that can affect them.
+        Stopwatch sinceFollowersLost = timeWithoutFollowers.computeIfAbsent(node, any -> new Stopwatch(context.time()));
         ReplicationSecurity security = ReplicationSecurity.of(context, roll, node);
-        boolean hasWaited = lost.hasLasted(security.shrinkTime())
-                || lost.hasLasted(context.settings().gateTimeout().dividedBy(2));
-        boolean mayRepair =
+        boolean hasWaited = sinceFollowersLost.hasLasted(security.shrinkTime())
+                || sinceFollowersLost.hasLasted(context.settings().gateTimeout().dividedBy(2));
+        boolean restoresOrChangesSettings =
                 context.update().restores(roll) || context.update().givesRequestedSettings(context, node, roll);
-        return repaired.filter(any -> hasWaited && mayRepair && security.mayAffectFollowers());
+        return stateForRepair.filter(any -> hasWaited && restoresOrChangesSettings && security.mayAffectFollowers());
     }
 
-    /** Whether an admitted wave has passed the gate, or is a repair. */
+    /**
+     * Returns why an admitted wave may be stopped, for the {@link StorageCheck}: it passed the gate with the real ISRs, or it is a repair.
+     * A repair counts as requested in a rollback, and for nodes whose restart was interrupted.
+     */
     Basis basis(ClusterState state, Set<Integer> nodes) {
         if (nodes.stream()
                 .allMatch(node ->
@@ -225,27 +271,28 @@ final class PreStopCheck {
             return Basis.GATE;
         }
         boolean isRollback = context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
-        return isRollback || interrupted.containsAll(nodes) ? Basis.REQUESTED_REPAIR : Basis.OWN_REPAIR;
+        return isRollback || interruptedNodes.containsAll(nodes) ? Basis.REQUESTED_REPAIR : Basis.OWN_REPAIR;
     }
 
-    /** Polls agree on the nodes, and on who leads the quorum since when: one that elects again and again is not well. */
+    /** The result of one poll. The state is empty if the cluster could not be read. */
     private record Poll(NextWave next, Optional<ClusterState> state) {
-        boolean isOpen() {
+        boolean allowsStop() {
             return next.wave().isPresent();
         }
 
         int quorumEpoch() {
-            return state.flatMap(seen -> seen.quorum().value())
+            return state.flatMap(observed -> observed.quorum().value())
                     .map(quorum -> quorum.leadership().epoch())
                     .orElse(-1);
         }
 
+        /** Compares the epoch as well as the nodes, because a quorum that elects again and again is not healthy. */
         boolean agreesWith(Poll other) {
             return nodes().equals(other.nodes()) && quorumEpoch() == other.quorumEpoch();
         }
 
-        /** Why nothing is stopped although each poll alone would allow it. */
-        GateVerdict unlike(Poll other) {
+        /** The reason why nothing is stopped although each of the two polls alone would allow it. */
+        GateVerdict disagreementWith(Poll other) {
             return new GateVerdict(List.of(new GateReason(
                     GateReason.Kind.QUORUM,
                     "cluster",
@@ -259,29 +306,32 @@ final class PreStopCheck {
         }
     }
 
-    /** The last poll, right before the stop. It is repeated if a wait for a login has outdated a part of it. */
+    /**
+     * Polls once whether exactly these nodes may be stopped now, and remembers the quorum epoch that the next wait expects. The poll is
+     * repeated if it had to wait for a login, because a part of it is then out of date.
+     */
     LastPoll check(Set<Integer> nodes) {
-        int pauses = context.signals().logins().pauses();
-        LastPoll last = checkOnce(nodes);
-        return pauses == context.signals().logins().pauses() ? last : check(nodes);
+        int loginWaitsBefore = context.signals().logins().pauses();
+        LastPoll lastPoll = pollOnceBeforeStop(nodes);
+        return loginWaitsBefore == context.signals().logins().pauses() ? lastPoll : check(nodes);
     }
 
-    private LastPoll checkOnce(Set<Integer> nodes) {
+    private LastPoll pollOnceBeforeStop(Set<Integer> nodes) {
         try {
-            ClusterState state = minIsr.lowered(context.gateway().observe());
-            List<GateReason> reasons = new ArrayList<>(reassignments(state));
-            ClusterState judged = state;
+            ClusterState state = minIsrExemption.lowered(context.gateway().observe());
+            List<GateReason> reasons = new ArrayList<>(reasonsFromReassignments(state));
+            ClusterState stateForGate = state;
             boolean isRepair = false;
             for (int node : nodes) {
-                Optional<ClusterState> repaired = new LostFollowers(context, node).forRepair(judged);
-                judged = repaired.orElse(judged);
-                isRepair |= repaired.isPresent();
+                Optional<ClusterState> stateForRepair = new LostFollowers(context, node).forRepair(stateForGate);
+                stateForGate = stateForRepair.orElse(stateForGate);
+                isRepair |= stateForRepair.isPresent();
             }
-            reasons.addAll(gate.check(judged, new TreeSet<>(nodes), Set.of()).reasons());
+            reasons.addAll(gate.check(stateForGate, new TreeSet<>(nodes), Set.of()).reasons());
             if (reasons.isEmpty()) {
-                reasons.addAll(probe(state, nodes));
+                reasons.addAll(probeForObstacles(state, nodes));
             }
-            expectedEpoch = state.quorum()
+            expectedQuorumEpoch = state.quorum()
                     .value()
                     .map(MetadataQuorum::leadership)
                     .filter(leadership -> !nodes.contains(leadership.leaderId()))
@@ -291,19 +341,28 @@ final class PreStopCheck {
                     isRepair ? PostStopCheck.open(context) : PostStopCheck.of(context, state, nodes),
                     isRepair);
         } catch (ClusterObservationException e) {
-            return new LastPoll(unseen(e), PostStopCheck.open(context), false);
+            return new LastPoll(notObservedVerdict(e), PostStopCheck.open(context), false);
         }
     }
 
-    /** Whether nodes may be stopped, and how to tell afterwards what that took away. A repair counts lost followers as in sync. */
+    /**
+     * The result of the last poll before a stop.
+     *
+     * @param verdict whether the nodes may be stopped
+     * @param exit the check to run after the stop. It is disabled for a repair, and if the cluster could not be read
+     * @param isRepair whether the verdict counted lost followers as in sync
+     */
     record LastPoll(GateVerdict verdict, PostStopCheck exit, boolean isRepair) {}
 
-    private static GateVerdict unseen(ClusterObservationException e) {
+    private static GateVerdict notObservedVerdict(ClusterObservationException e) {
         return new GateVerdict(List.of(GateReason.notObserved(e.gap())));
     }
 
-    /** While replicas move, ISRs shrink and grow by themselves, so no poll at them means much. */
-    private List<GateReason> reassignments(ClusterState state) {
+    /**
+     * Returns a reason to wait for up to ten ongoing reassignments, and for a failure to list them. While replicas move, ISRs shrink and
+     * grow by themselves, so a poll of the ISRs proves little.
+     */
+    private List<GateReason> reasonsFromReassignments(ClusterState state) {
         if (!waitsForMoves()) {
             return List.of();
         }

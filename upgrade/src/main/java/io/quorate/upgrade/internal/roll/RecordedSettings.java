@@ -11,22 +11,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A journal entry with a node's values of {@link PendingEdits#KEYS}. An empty value is not set, and an omitted key is unknown. */
+/**
+ * A journal entry with a node's static values of {@link PendingEdits#KEYS}, so that they outlast the node's restart and a crash of the run.
+ * {@link NextStartCheck} writes the {@link #expected} and {@link #saved} entries before a stop, and {@link RestoredFile} has one for the
+ * values that it keeps.
+ *
+ * <p>An entry is <em>open</em> from a {@link #write} (an intent) until {@link #close} (its result), and a further write opens it again. In
+ * the maps, an empty value means that the key is not set, and an omitted key is unknown.
+ */
 record RecordedSettings(RunJournal journal, String name) {
 
     private static final String START_ID = "startId";
     private static final String UNREADABLE = "unreadable";
 
-    /** What the broker should start with. Once closed, what it has started with. */
+    /** While open, the values that the broker should start with. Once closed, those that it has started with. */
     static RecordedSettings expected(RunContext context, int node) {
         return new RecordedSettings(context.journal(), String.valueOf(node));
     }
 
-    /** What the copy of its file is taken to hold, where the lifecycle cannot read that. */
+    /** The values that the node's saved file is taken to hold, since the lifecycle cannot read that copy. It is never closed. */
     static RecordedSettings saved(RunContext context, int node) {
         return new RecordedSettings(context.journal(), "saved/" + node);
     }
 
+    /** Journals the values. The start id names the process that ran when they were read, or is empty to name none. */
     void write(String startId, Map<String, Optional<String>> settings) {
         NextStart start = PendingEdits.startWith(settings);
         Map<String, String> values = new TreeMap<>(start.settings());
@@ -35,11 +43,12 @@ record RecordedSettings(RunJournal journal, String name) {
         journal.intend(Action.EXPECTED_SETTINGS, name, values);
     }
 
-    /** The latest values of this run, in a new map. */
+    /** The latest values that this run has written, in a new map. The map is empty if there are none. */
     Map<String, Optional<String>> read() {
         return journal.isIntended(Action.EXPECTED_SETTINGS, name) ? readOfAnyRun() : new TreeMap<>();
     }
 
+    /** Like {@link #read}, but falls back on the values of an earlier run. */
     Map<String, Optional<String>> readOfAnyRun() {
         Map<String, Optional<String>> values = new TreeMap<>();
         journal.intentOfAnyRun(Action.EXPECTED_SETTINGS, name).ifPresent(recorded -> {

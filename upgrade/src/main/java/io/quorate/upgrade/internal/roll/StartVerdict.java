@@ -31,33 +31,45 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What the planner's checks say of one node's start, beyond what they say of the run's own change.
+ * What the planner's checks find wrong with the start of one node, beyond what they find wrong with the run's own change. It runs
+ * {@link Preflight} on a fresh survey, so that plans and runs follow one set of rules. {@link NextStartCheck}, {@link RollbackCheck} and
+ * {@link StorageCheck} ask for it, and decide whether the run ends.
  *
- * @param losses the lines of {@code DATA_LOSS}
- * @param remedy what to do about them
- * @param finding that of {@code NEXT_START}
+ * @param losses the lines of the {@code DATA_LOSS} finding that the requested change alone does not cause
+ * @param remedy what to do about those losses
+ * @param finding the {@code NEXT_START} finding, which says how the start differs from the running process, and whether it can succeed
  */
 record StartVerdict(List<String> losses, String remedy, Optional<PreflightFinding> finding) {
 
-    /** An upgrade cannot name single nodes. The others add nothing to the verdict, because only this node's next start is given. */
-    static StartVerdict beforeStop(RunContext context, Roll roll, int node, ConfigChange own, NextStart next) {
+    /**
+     * Judges the next start of a running node. The request for an upgrade covers all nodes, because an upgrade cannot name single ones. The
+     * others add nothing to the verdict, because only this node's next start is given.
+     */
+    static StartVerdict beforeStop(RunContext context, Roll roll, int node, ConfigChange ownChange, NextStart nextStart) {
         UpgradeRequest.Builder request = roll.version()
-                .map(release -> UpgradeRequest.to(release).change(node, own))
+                .map(release -> UpgradeRequest.to(release).change(node, ownChange))
                 .orElseGet(
-                        () -> UpgradeRequest.restart().onlyNodes(Set.of(node)).change(own));
-        return of(survey(context, roll, node, ConfigChange.NONE), request.build(), node, next);
+                        () -> UpgradeRequest.restart().onlyNodes(Set.of(node)).change(ownChange));
+        return judgeStart(readSurvey(context, roll, node, ConfigChange.NONE), request.build(), node, nextStart);
     }
 
-    /** {@code before} turns the values that the broker has now into those that it had before this start. */
-    static StartVerdict afterStart(RunContext context, Roll roll, int node, ConfigChange before, NextStart started) {
+    /**
+     * Judges a start that has happened, as if it were still to come.
+     *
+     * @param undoEdit the change that turns the values which the broker has now into those that it had before this start
+     */
+    static StartVerdict afterStart(RunContext context, Roll roll, int node, ConfigChange undoEdit, NextStart started) {
         UpgradeRequest request =
                 UpgradeRequest.restart().onlyNodes(Set.of(node)).build();
-        return of(survey(context, roll, node, before), request, node, started);
+        return judgeStart(readSurvey(context, roll, node, undoEdit), request, node, started);
     }
 
-    /** Does not read the node's configs, because a node that is to be reverted may refuse this client. */
+    /**
+     * Judges the loss of the directories that {@code storage} marks as ephemeral. It does not wait for the node's configs, because a node
+     * that is to be reverted may refuse this client.
+     */
     static StartVerdict ofStorage(RunContext context, int node, NextStart storage) {
-        return of(
+        return judgeStart(
                 UpgradeSurvey.builder(state(context), context.plan().era())
                         .versions(context.plan().versions()),
                 UpgradeRequest.restart().onlyNodes(Set.of(node)).build(),
@@ -65,24 +77,25 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                 storage);
     }
 
+    /** Reads the cluster with its log dirs. Waits until the topics can be read, and accepts other gaps. */
     static ClusterState state(RunContext context) {
         return new RequiredReads(context).read("the topics", () -> {
-            ClusterState seen = context.gateway().observeAll();
+            ClusterState observed = context.gateway().observeAll();
             return Observed.of(
-                    seen,
-                    seen.topics().value().isPresent()
+                    observed,
+                    observed.topics().value().isPresent()
                             ? List.of()
-                            : seen.topics().gaps());
+                            : observed.topics().gaps());
         });
     }
 
-    private static UpgradeSurvey.Builder survey(RunContext context, Roll roll, int node, ConfigChange before) {
+    private static UpgradeSurvey.Builder readSurvey(RunContext context, Roll roll, int node, ConfigChange undoEdit) {
         ClusterState state = state(context);
         Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
         if (state.onlineBrokers().contains(node)) {
-            settings(context, node)
+            readBrokerSettings(context, node)
                     .ifPresent(broker ->
-                            settings.put(node, Changes.applied(before, broker).values()));
+                            settings.put(node, Changes.applied(undoEdit, broker).values()));
         }
         Map<Integer, DetectedVersion> versions = new TreeMap<>(context.plan().versions());
         context.status(node)
@@ -96,22 +109,23 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                         .oldestRecords(state.topics().orElse(Map.of()).values())));
     }
 
-    private static StartVerdict of(UpgradeSurvey.Builder survey, UpgradeRequest request, int node, NextStart next) {
-        List<String> requested = find(check(survey, request), PreflightCheck.DATA_LOSS)
+    /** Runs the checks without and then with the node's next start, and keeps the losses that only the second pass finds. */
+    private static StartVerdict judgeStart(UpgradeSurvey.Builder survey, UpgradeRequest request, int node, NextStart nextStart) {
+        List<String> lossesOfRequest = findingOf(runPreflight(survey, request), PreflightCheck.DATA_LOSS)
                 .map(PreflightFinding::saw)
                 .orElse(List.of());
-        PreflightReport report = check(survey.nextStarts(Map.of(node, Observed.present(next))), request);
-        Optional<PreflightFinding> loss = find(report, PreflightCheck.DATA_LOSS);
+        PreflightReport report = runPreflight(survey.nextStarts(Map.of(node, Observed.present(nextStart))), request);
+        Optional<PreflightFinding> loss = findingOf(report, PreflightCheck.DATA_LOSS);
         return new StartVerdict(
                 loss.stream()
                         .flatMap(found -> found.saw().stream())
-                        .filter(line -> !requested.contains(line))
+                        .filter(line -> !lossesOfRequest.contains(line))
                         .toList(),
                 loss.map(PreflightFinding::remedy).orElse(""),
-                find(report, PreflightCheck.NEXT_START));
+                findingOf(report, PreflightCheck.NEXT_START));
     }
 
-    /** In a migration, brokers use ZooKeeper although there is a quorum. */
+    /** The era in which the node starts. In these rolls of a migration, brokers use ZooKeeper although there is a quorum. */
     private static Era eraOfStart(RunContext context, Roll roll) {
         return switch (roll.purpose()) {
             case MIGRATION_MODE, BACK_TO_MIGRATION_MODE, BACK_TO_ZOOKEEPER_MODE -> Era.ZOOKEEPER;
@@ -119,41 +133,47 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
         };
     }
 
-    /** Waits for this broker only, and not for a permission. */
-    private static Optional<BrokerSettings> settings(RunContext context, int node) {
+    /** Reads one broker's configs. It does not wait for the other brokers, and returns empty if the read is denied. */
+    private static Optional<BrokerSettings> readBrokerSettings(RunContext context, int node) {
         return new RequiredReads(context).read("the configs of broker " + node, () -> {
             Observed<Map<Integer, BrokerSettings>> all = context.gateway().brokerSettings();
-            Optional<BrokerSettings> own =
+            Optional<BrokerSettings> ofNode =
                     Optional.ofNullable(all.orElse(Map.of()).get(node));
             return Observed.of(
-                    own,
-                    own.isPresent() || RunStoppedException.denial(all.gaps()).isPresent() ? List.of() : all.gaps());
+                    ofNode,
+                    ofNode.isPresent() || RunStoppedException.denial(all.gaps()).isPresent() ? List.of() : all.gaps());
         });
     }
 
-    private static PreflightReport check(UpgradeSurvey.Builder survey, UpgradeRequest request) {
+    private static PreflightReport runPreflight(UpgradeSurvey.Builder survey, UpgradeRequest request) {
         return Preflight.check(survey.build(), request, new UpgradePath.Unchanged(), List.of(), ReleaseTable.builtIn());
     }
 
-    private static Optional<PreflightFinding> find(PreflightReport report, PreflightCheck check) {
+    private static Optional<PreflightFinding> findingOf(PreflightReport report, PreflightCheck check) {
         return report.findings().stream()
                 .filter(found -> found.check() == check)
                 .findFirst();
     }
 
-    /** An override covers only the losses that its plan shows, because a file can be edited after the review. */
+    /**
+     * Whether there is no loss, or the plan overrides {@code DATA_LOSS} and shows the cause of every loss. An override covers no more than
+     * that, because a file can be edited after the review.
+     */
     boolean isAcceptedBy(UpgradePlan plan) {
-        List<String> shown = isOverridden(plan) ? Victims.causes(plan.preflight()) : List.of();
-        return losses.stream().map(Victims::cause).allMatch(shown::contains);
+        List<String> acceptedCauses = overridesDataLoss(plan) ? Victims.causes(plan.preflight()) : List.of();
+        return losses.stream().map(Victims::cause).allMatch(acceptedCauses::contains);
     }
 
-    /** For a loss that no plan can show. An override that has nothing else to cover must be meant for it. */
+    /**
+     * Like {@link #isAcceptedBy}, for a loss that no plan can show, such as one in a rollback. An override also accepts it if the plan
+     * shows no loss at all, because the override cannot be meant for anything else.
+     */
     boolean isAcceptedUnseenBy(UpgradePlan plan) {
         return isAcceptedBy(plan)
-                || (isOverridden(plan) && Victims.causes(plan.preflight()).isEmpty());
+                || (overridesDataLoss(plan) && Victims.causes(plan.preflight()).isEmpty());
     }
 
-    private static boolean isOverridden(UpgradePlan plan) {
+    private static boolean overridesDataLoss(UpgradePlan plan) {
         return plan.request().overrides().containsKey(PreflightCheck.DATA_LOSS);
     }
 

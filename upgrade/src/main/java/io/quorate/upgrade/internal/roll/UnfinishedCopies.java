@@ -18,30 +18,35 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Keeps a broker of Kafka 3.7 or 3.8 running while it copies the only in-sync replica of a partition to another log dir. After a
- * cancelled move, the controller can have the target log dir on record too early, and the next start then promotes the incomplete copy.
- * A replica that has an in-sync peer fetches the missing records again.
+ * Keeps a broker of Kafka 3.7 or 3.8 running while it copies the only in-sync replica of a partition to another log dir. After a cancelled
+ * move, the controller can have the target log dir on record too early. The broker's next start then promotes the incomplete copy, and
+ * records are lost. A replica that has an in-sync peer is not at risk, because it fetches the missing records again.
+ *
+ * <p>{@link PreStopCheck} asks in each poll in which the metadata allows a stop, unless the request overrides {@code REASSIGNMENTS} or its
+ * safety level is {@code NONE}.
  */
 record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
     /** The {@code metadata.version} levels from 3.7-IV2, which records log dirs, to 3.8-IV0. */
-    private static final Set<Integer> LEVELS = Set.of(17, 18, 19, 20);
+    private static final Set<Integer> AFFECTED_METADATA_LEVELS = Set.of(17, 18, 19, 20);
 
-    private static final ReleaseLine FIXED = new ReleaseLine(3, 9);
+    private static final ReleaseLine FIRST_FIXED_RELEASE = new ReleaseLine(3, 9);
 
+    /** Returns the reasons why this broker must not stop yet: its endangered copies, or a failure to list its copies. */
     List<GateReason> on(int broker) {
         int level = state.features()
                 .value()
                 .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
                 .orElse(0);
-        Set<TopicPartition> atRisk = LEVELS.contains(level) ? onlyInSyncOn(broker) : Set.of();
+        Set<TopicPartition> atRisk = AFFECTED_METADATA_LEVELS.contains(level) ? partitionsInSyncOnlyOn(broker) : Set.of();
         if (atRisk.isEmpty()) {
             return List.of();
         }
         Observed<Set<TopicPartition>> copies = gateway.futureReplicas(broker);
         List<GateReason> reasons = new ArrayList<>();
+        // A missing ACL is ignored, because a restart must not need one more for this check. A failed login is not.
         copies.gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.DENIED
-                        || FailedLogins.caused(gap)) // a restart must not need another ACL
+                        || FailedLogins.caused(gap))
                 .forEach(gap -> reasons.add(GateReason.notObserved(gap)));
         copies.orElse(Set.of()).stream()
                 .filter(atRisk::contains)
@@ -52,10 +57,10 @@ record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
                         "its only in-sync replica is moving between log dirs of broker " + broker
                                 + ". On Kafka 3.7.1 to 3.8.1, a restart during that move can lose records.",
                         "Wait for the move to finish, or cancel it.")));
-        return reasons.isEmpty() || isFixed(broker) ? List.of() : reasons;
+        return reasons.isEmpty() || runsFixedRelease(broker) ? List.of() : reasons;
     }
 
-    private Set<TopicPartition> onlyInSyncOn(int broker) {
+    private Set<TopicPartition> partitionsInSyncOnlyOn(int broker) {
         Set<TopicPartition> found = new HashSet<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
@@ -67,9 +72,9 @@ record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
         return found;
     }
 
-    private boolean isFixed(int broker) {
+    private boolean runsFixedRelease(int broker) {
         return gateway.versions(Set.of(broker)).values().stream()
                 .flatMap(version -> version.line().stream())
-                .anyMatch(line -> line.isAtLeast(FIXED));
+                .anyMatch(line -> line.isAtLeast(FIRST_FIXED_RELEASE));
     }
 }

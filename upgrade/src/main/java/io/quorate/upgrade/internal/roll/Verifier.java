@@ -29,24 +29,39 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Journals a baseline of topics, configs and committed offsets before a run, and compares the cluster with it. */
+/**
+ * Verifies that a run has not damaged the cluster. It journals a <em>baseline</em> of topic ids, {@code min.insync.replicas} and committed
+ * offsets before the run, compares the cluster with it, and writes and reads the {@link Canary} topic, if there is one. The other checks
+ * look at nodes and ISRs, and would miss offsets that moved backwards or a default that a new release changed.
+ *
+ * <ul>
+ *   <li>{@link #prepare} runs before the work of each call: a roll, a finalization or a rollback.
+ *   <li>{@link #afterWave} runs after each wave, before its restarts are journaled as done.
+ *   <li>{@link #verify} runs after that work, and after eligible leader replicas have been enabled.
+ * </ul>
+ *
+ * <p>A difference from the baseline ends the run as {@code BLOCKED} once, and a repeated call accepts it. A failing canary ends the run
+ * every time. The baseline also lists the replicas that were out of sync before the run, so that other checks do not blame a restart for
+ * them.
+ */
 public final class Verifier {
-    private static final String CLUSTER = "cluster";
-    private static final String TOPIC = "topic ";
+    // The keys of the baseline, and their prefixes. Journals store these texts.
+    private static final String CLUSTER_ID_KEY = "cluster";
+    private static final String TOPIC_ID_PREFIX = "topic ";
     static final String MIN_ISR = "min.insync.replicas ";
-    private static final String OFFSET = "offset ";
-    private static final String OUT = "out of sync ";
-    private static final String REPORTED = "reported ";
+    private static final String OFFSET_PREFIX = "offset ";
+    private static final String OUT_OF_SYNC_PREFIX = "out of sync ";
+    private static final String REPORTED_PREFIX = "reported ";
     static final String FEATURE = "feature ";
-    private static final int SHOWN = 5;
+    private static final int MAX_REPORTED = 5;
 
     private final RunContext context;
     private final Canary canary;
 
-    /** Committed offsets as they were last seen; they only grow. */
-    private final Map<String, Long> offsets = new TreeMap<>();
+    /** The highest committed offset observed so far, by its key in the baseline. */
+    private final Map<String, Long> highestOffsets = new TreeMap<>();
 
-    private final Set<String> noted = new HashSet<>();
+    private final Set<String> notedGaps = new HashSet<>();
     private Map<String, String> baseline = Map.of();
 
     private boolean isCanaryReady;
@@ -56,29 +71,30 @@ public final class Verifier {
         this.canary = canary;
     }
 
-    /** Reads the baseline from the journal, or records it. */
+    /** Journals the baseline on the run's first call, and loads it. Repeats earlier differences as warnings, and checks the canary. */
     public void prepare() {
         if (!context.journal().isDone(RunJournal.Action.BASELINE, "")) {
-            context.journal().writeBaseline(readBaseline());
+            context.journal().writeBaseline(observeBaseline());
         }
         baseline = context.journal().baseline();
 
         baseline.forEach((name, value) -> {
-            if (name.startsWith(OFFSET)) {
-                offsets.put(name, Long.parseLong(value));
-            } else if (name.startsWith(REPORTED)) {
+            if (name.startsWith(OFFSET_PREFIX)) {
+                highestOffsets.put(name, Long.parseLong(value));
+            } else if (name.startsWith(REPORTED_PREFIX)) {
                 context.tracker().warn("Reported earlier in this run: " + value);
             }
         });
-        // A canary that fails must not keep down a node that an earlier coordinator stopped,
-        // nor hold up the repair of one that its followers cannot reach.
+        // A failing canary must not keep down a node that an earlier call stopped, or hold up the repair of a broker
+        // that its followers cannot reach.
         if (context.stoppedNodes().isEmpty()
                 && context.journal().interrupted().stream()
                         .noneMatch(node -> new LostFollowers(context, node).isInDoubt())) {
-            blockOn(checkCanary());
+            blockOnCanaryProblems(checkCanary());
         }
     }
 
+    /** Writes and reads the canary topic, which it creates on first use. Returns the problems. */
     private List<String> checkCanary() {
         if (!isCanaryReady) {
             context.await("the canary topic", context.settings().gateTimeout(), canary::createTopic);
@@ -88,7 +104,10 @@ public final class Verifier {
         return context.signals().logins().repeat(canary::check, problems -> problems);
     }
 
-    /** Returns whether there is a canary topic. {@link #afterWave} reports its failures. */
+    /**
+     * Writes canary records, so that followers have something to fetch. Returns false if there is no canary topic. Problems are left for
+     * {@link #afterWave} to find.
+     */
     boolean writeCanary() {
         if (canary.equals(Canary.NONE)) {
             return false;
@@ -101,57 +120,60 @@ public final class Verifier {
         return outOfSyncBefore(context);
     }
 
+    /** The replicas that were outside their ISR before the run, named as by {@link ReadinessCriteria#replica}. */
     static Set<String> outOfSyncBefore(RunContext context) {
-        Set<String> out = new HashSet<>();
+        Set<String> replicas = new HashSet<>();
         context.journal().baseline().keySet().stream()
-                .filter(name -> name.startsWith(OUT))
-                .forEach(name -> out.add(name.substring(OUT.length())));
-        return out;
+                .filter(name -> name.startsWith(OUT_OF_SYNC_PREFIX))
+                .forEach(name -> replicas.add(name.substring(OUT_OF_SYNC_PREFIX.length())));
+        return replicas;
     }
 
-    private Map<String, String> readBaseline() {
+    private Map<String, String> observeBaseline() {
         ClusterState state = new RequiredReads(context)
                 .state(
                         "the cluster before the run",
-                        seen -> context.plan().era() == Era.KRAFT
-                                ? List.of(seen.topics(), seen.topicConfigs(), seen.features())
-                                : List.of(seen.topics(), seen.topicConfigs()));
-        // A broker that is down is started first; the check before the next stop still applies.
+                        observed -> context.plan().era() == Era.KRAFT
+                                ? List.of(observed.topics(), observed.topicConfigs(), observed.features())
+                                : List.of(observed.topics(), observed.topicConfigs()));
+        // Hidden topics would be missing from the baseline. If a broker is down, it is started first, and the same
+        // check before the next stop still applies.
         if (state.onlineBrokers().containsAll(context.plan().brokerIds())) {
             new VisibilityGuard(context).require();
         }
-        return describe(state);
+        return collectBaselineEntries(state);
     }
 
-    private Map<String, String> describe(ClusterState state) {
-        Map<String, String> found = new TreeMap<>();
-        found.put(CLUSTER, state.clusterId());
+    private Map<String, String> collectBaselineEntries(ClusterState state) {
+        Map<String, String> entries = new TreeMap<>();
+        entries.put(CLUSTER_ID_KEY, state.clusterId());
         state.features().value().ifPresent(features -> features.finalized()
-                .forEach((name, level) -> found.put(FEATURE + name, String.valueOf(level))));
+                .forEach((name, level) -> entries.put(FEATURE + name, String.valueOf(level))));
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
-            found.put(TOPIC + topic.name(), topic.id().toString());
+            entries.put(TOPIC_ID_PREFIX + topic.name(), topic.id().toString());
             state.minInSyncReplicas(topic.name())
-                    .ifPresent(value -> found.put(MIN_ISR + topic.name(), String.valueOf(value)));
+                    .ifPresent(value -> entries.put(MIN_ISR + topic.name(), String.valueOf(value)));
             for (int index = 0; index < topic.partitionCount(); index++) {
                 TopicPartition partition = topic.topicPartition(index);
                 for (int position = 0; position < topic.replicationFactor(index); position++) {
                     int replica = topic.replica(index, position);
                     if (!topic.isInSync(index, replica)) {
-                        found.put(OUT + ReadinessCriteria.replica(partition, replica), "");
+                        entries.put(OUT_OF_SYNC_PREFIX + ReadinessCriteria.replica(partition, replica), "");
                     }
                 }
             }
         }
-        Committed committed = committed();
-        committed.offsets().forEach((name, offset) -> found.put(name, String.valueOf(offset)));
+        Committed committed = readCommittedOffsets();
+        committed.offsets().forEach((name, offset) -> entries.put(name, String.valueOf(offset)));
         warnOfGaps(committed);
-        return found;
+        return entries;
     }
 
-    private Committed committed() {
+    /** Reads the committed offsets of all groups. What this client is too old to read is noted once, and is not a gap. */
+    private Committed readCommittedOffsets() {
         Observed<Map<String, ConsumerGroup>> groups = context.gateway().groups();
         List<Gap> gaps = new ArrayList<>(groups.gaps());
-        Map<String, Long> found = new TreeMap<>();
+        Map<String, Long> offsets = new TreeMap<>();
         for (ConsumerGroup group : groups.orElse(Map.of()).values()) {
             // A share group has no commits: the brokers maintain its start offsets. Older clients lack the constant.
             if (group.type().name().equals("SHARE")) {
@@ -163,17 +185,17 @@ public final class Verifier {
                 entry.getValue()
                         .commit()
                         .ifPresent(commit ->
-                                found.put(OFFSET + entry.getKey() + " of group " + group.groupId(), commit.offset()));
+                                offsets.put(OFFSET_PREFIX + entry.getKey() + " of group " + group.groupId(), commit.offset()));
             }
         }
         gaps.stream()
                 .filter(Gap::needsNewerClient)
                 .map(Gap::describe)
-                .filter(noted::add)
+                .filter(notedGaps::add)
                 .forEach(gap -> context.tracker().note("Committed offsets are not compared for " + gap));
-        // A group that was deleted since it was listed is no gap that matters.
+        // A group that was deleted after it was listed does not count as a gap.
         return new Committed(
-                found,
+                offsets,
                 gaps.stream()
                         .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !gap.needsNewerClient())
                         .map(Gap::describe)
@@ -181,21 +203,21 @@ public final class Verifier {
                         .toList());
     }
 
-    /** What groups committed, as far as that can be read. */
+    /** The committed offsets by their keys in the baseline, and descriptions of what could not be read. */
     private record Committed(Map<String, Long> offsets, List<String> gaps) {}
 
     private void warnOfGaps(Committed committed) {
         if (!committed.gaps().isEmpty()) {
             context.tracker()
                     .warn("Committed offsets were not compared where they could not be read: "
-                            + Text.clauses(committed.gaps(), SHOWN));
+                            + Text.clauses(committed.gaps(), MAX_REPORTED));
         }
     }
 
-    /** Between waves a coordinator may still load its offsets; at the end nothing may be missing silently. */
-    private void warnOfMissing(Committed committed) {
+    /** Warns of offsets that are unreadable or gone. It is not used between waves, when a group coordinator may still be loading them. */
+    private void warnOfMissingOffsets(Committed committed) {
         warnOfGaps(committed);
-        List<String> missing = offsets.keySet().stream()
+        List<String> missing = highestOffsets.keySet().stream()
                 .filter(name -> !committed.offsets().containsKey(name))
                 .toList();
         if (!missing.isEmpty() && committed.gaps().isEmpty()) {
@@ -208,66 +230,69 @@ public final class Verifier {
         }
     }
 
-    /** Between waves: cheap enough to do each time, and soon enough to tell which node it was. */
+    /** Checks the committed offsets and the canary. That is cheap enough for every wave, and shows which wave caused a problem. */
     void afterWave() {
-        blockOnce(backwards(committed()));
-        blockOn(checkCanary());
+        blockOnceOnDifferences(trackOffsetsAndFindRewinds(readCommittedOffsets()));
+        blockOnCanaryProblems(checkCanary());
     }
 
-    private List<Difference> backwards(Committed committed) {
-        Map<String, Difference> problems = new TreeMap<>();
+    /** Returns the offsets that are below the highest value observed, except those of recreated topics, and updates the highest values. */
+    private List<Difference> trackOffsetsAndFindRewinds(Committed committed) {
+        Map<String, Difference> rewinds = new TreeMap<>();
         committed.offsets().forEach((name, offset) -> {
-            Long before = offsets.get(name);
+            Long before = highestOffsets.get(name);
             if (before != null && offset < before) {
-                problems.put(
+                rewinds.put(
                         name,
                         new Difference(
                                 name,
                                 String.valueOf(offset),
                                 "The committed " + name + " moved backwards from " + before + " to " + offset + "."));
             }
-            offsets.merge(name, offset, Math::max);
+            highestOffsets.merge(name, offset, Math::max);
         });
-        if (!problems.isEmpty()) {
-            ClusterState state = new RequiredReads(context).state("the topic ids", seen -> List.of(seen.topics()));
-            problems.keySet().removeIf(name -> isRecreated(state, topicOf(name)));
+        if (!rewinds.isEmpty()) {
+            ClusterState state = new RequiredReads(context).state("the topic ids", observed -> List.of(observed.topics()));
+            rewinds.keySet().removeIf(name -> isRecreated(state, topicOf(name)));
         }
-        return List.copyOf(problems.values());
+        return List.copyOf(rewinds.values());
     }
 
     /** The topic in "offset orders-0 of group g". */
     private static String topicOf(String offsetName) {
         return offsetName.substring(
-                OFFSET.length(), offsetName.lastIndexOf('-', offsetName.indexOf(' ', OFFSET.length())));
+                OFFSET_PREFIX.length(), offsetName.lastIndexOf('-', offsetName.indexOf(' ', OFFSET_PREFIX.length())));
     }
 
-    /** Everything, after a roll or a finalization. */
+    /** Compares topic ids, {@code min.insync.replicas} and committed offsets with the baseline, and checks the canary. */
     public void verify() {
         context.tracker().phase(RunPhase.VERIFYING, "");
         ClusterState state = new RequiredReads(context)
-                .state("the cluster for verification", seen -> List.of(seen.topics(), seen.topicConfigs()));
-        // A topic that seems to be deleted may be hidden, and then nothing has shown that it is in sync.
+                .state("the cluster for verification", observed -> List.of(observed.topics(), observed.topicConfigs()));
+        // A topic that seems to be deleted may only be hidden from this client, and then nothing has shown that it is
+        // in sync.
         if (baseline.keySet().stream()
-                .anyMatch(name -> name.startsWith(TOPIC)
-                        && state.topic(name.substring(TOPIC.length())).isEmpty())) {
+                .anyMatch(name -> name.startsWith(TOPIC_ID_PREFIX)
+                        && state.topic(name.substring(TOPIC_ID_PREFIX.length())).isEmpty())) {
             new VisibilityGuard(context).require();
         }
-        List<Difference> problems = new ArrayList<>();
+        List<Difference> differences = new ArrayList<>();
         baseline.forEach((name, value) -> {
-            if (name.startsWith(TOPIC)) {
-                compareId(state, name.substring(TOPIC.length()), value, problems);
+            if (name.startsWith(TOPIC_ID_PREFIX)) {
+                compareTopicId(state, name.substring(TOPIC_ID_PREFIX.length()), value, differences);
             } else if (name.startsWith(MIN_ISR)) {
-                compareMinIsr(state, name.substring(MIN_ISR.length()), value, problems);
+                compareMinIsr(state, name.substring(MIN_ISR.length()), value, differences);
             }
         });
-        Committed committed = committed();
-        warnOfMissing(committed);
-        problems.addAll(backwards(committed));
-        blockOnce(problems);
-        blockOn(checkCanary());
+        Committed committed = readCommittedOffsets();
+        warnOfMissingOffsets(committed);
+        differences.addAll(trackOffsetsAndFindRewinds(committed));
+        blockOnceOnDifferences(differences);
+        blockOnCanaryProblems(checkCanary());
     }
 
-    private void compareId(ClusterState state, String topic, String before, List<Difference> problems) {
+    /** A deleted or recreated topic only causes a warning. A topic that has lost its id is a difference. */
+    private void compareTopicId(ClusterState state, String topic, String before, List<Difference> differences) {
         String now = state.topic(topic).map(found -> found.id().toString()).orElse("");
         if (now.isEmpty()) {
             context.tracker().warn("Topic " + topic + " no longer exists.");
@@ -276,20 +301,23 @@ public final class Verifier {
                     .warn("Topic " + topic + " was recreated (id " + before + ", now " + now
                             + "), so its offsets and min.insync.replicas were not compared.");
         } else if (!now.equals(before) && !before.equals(Uuid.ZERO_UUID.toString())) {
-            problems.add(
-                    new Difference(TOPIC + topic, now, "Topic " + topic + " had id " + before + " and now has none."));
+            differences.add(
+                    new Difference(TOPIC_ID_PREFIX + topic, now, "Topic " + topic + " had id " + before + " and now has none."));
         }
     }
 
-    /** Before Kafka 2.8 topics have no id. */
+    /** Whether the topic has another id than in the baseline. Both must be known: before Kafka 2.8, topics have no id. */
     private boolean isRecreated(ClusterState state, String topic) {
         String none = Uuid.ZERO_UUID.toString();
-        String before = baseline.getOrDefault(TOPIC + topic, none);
+        String before = baseline.getOrDefault(TOPIC_ID_PREFIX + topic, none);
         String now = state.topic(topic).map(found -> found.id().toString()).orElse(none);
         return !before.equals(none) && !now.equals(none) && !now.equals(before);
     }
 
-    private void compareMinIsr(ClusterState state, String topic, String before, List<Difference> problems) {
+    /**
+     * A changed value only causes a warning if it is the topic's own config, or if the plan changes the key. Otherwise it is a difference.
+     */
+    private void compareMinIsr(ClusterState state, String topic, String before, List<Difference> differences) {
         if (state.topic(topic).isPresent()
                 && !isRecreated(state, topic)
                 && state.minInSyncReplicas(topic).isPresent()) {
@@ -297,16 +325,16 @@ public final class Verifier {
             if (now != Integer.parseInt(before)) {
                 String text = "The effective min.insync.replicas of topic " + topic + " changed from " + before + " to "
                         + now + ".";
-                if (isSetOnTopic(state, topic) || changesMinIsr()) {
+                if (isSetOnTopic(state, topic) || planChangesMinIsr()) {
                     context.tracker().warn(text);
                 } else {
-                    problems.add(new Difference(MIN_ISR + topic, String.valueOf(now), text));
+                    differences.add(new Difference(MIN_ISR + topic, String.valueOf(now), text));
                 }
             }
         }
     }
 
-    /** No restart changes a topic's own config. */
+    /** No restart changes a topic's own config, so such a value is not the run's doing. */
     private static boolean isSetOnTopic(ClusterState state, String topic) {
         return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
                 .map(configs -> configs.values().get(MIN_ISR.strip()))
@@ -314,23 +342,27 @@ public final class Verifier {
                 .isPresent();
     }
 
-    private boolean changesMinIsr() {
+    private boolean planChangesMinIsr() {
         return context.plan().nodeIds().stream()
                 .<ConfigChange>map(context.plan()::change)
                 .anyMatch(change -> change.set().containsKey(MIN_ISR.strip())
                         || change.unset().contains(MIN_ISR.strip()));
     }
 
+    /** A value that differs from the baseline: its key there, the value now, and the sentence for the operator. */
     private record Difference(String name, String now, String text) {}
 
-    /** An operator may have reset a group or changed a default, which cannot be told from damage. So it ends the run, but only once. */
-    private void blockOnce(List<Difference> differences) {
+    /**
+     * Ends the run, but first writes the new values into the baseline, so that a repeated call accepts them. An operator may have reset a
+     * group or changed a default, and the run cannot tell that from damage.
+     */
+    private void blockOnceOnDifferences(List<Difference> differences) {
         if (differences.isEmpty()) {
             return;
         }
         Map<String, String> accepted = new TreeMap<>();
         differences.forEach(one -> accepted.put(one.name(), one.now()));
-        differences.stream().limit(SHOWN).forEach(one -> accepted.put(REPORTED + one.name(), one.text()));
+        differences.stream().limit(MAX_REPORTED).forEach(one -> accepted.put(REPORTED_PREFIX + one.name(), one.text()));
         context.journal().writeBaseline(accepted);
         List<String> reasons =
                 new ArrayList<>(differences.stream().map(Difference::text).toList());
@@ -339,7 +371,7 @@ public final class Verifier {
         throw new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 
-    private static void blockOn(List<String> problems) {
+    private static void blockOnCanaryProblems(List<String> problems) {
         if (!problems.isEmpty()) {
             List<String> reasons = new ArrayList<>(problems);
             reasons.add("Find the cause, then repeat the call to continue.");
