@@ -23,98 +23,126 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Compares a restarted controller's certificate with that of the quorum's leader, because nobody calls a follower until the next election.
+ * Checks the TLS certificate of a restarted KRaft controller, and reorders the roll so that an election tests a new certificate authority.
  *
- * <p>A wrong name or an expiry is a fault. Whether the nodes trust a new authority only an election shows, so the leader is then restarted
- * while the majority still has the old one. The run's own truststore plays no part.
+ * <p>{@link NodeRoller} keeps one instance for the roll, and calls {@link #afterStart} for each node that has rejoined. A follower of the
+ * quorum only calls the leader, and nobody calls it until the next election. So it rejoins even with a certificate that the others reject,
+ * and without this class the fault would show only when the leader restarts, by which time the quorum cannot elect another.
+ *
+ * <p>The certificate is compared with that of the quorum's leader, which the other nodes are calling:
+ *
+ * <ul>
+ *   <li>If it has expired or does not name its host, and the leader's has neither fault, the roll ends at this controller.
+ *   <li>If it has another authority, only an election shows whether the nodes trust it. The leader is then restarted before the remaining
+ *       followers, while the majority still has the old authority. {@link PostStopCheck} judges that election.
+ * </ul>
+ *
+ * <p>The run's own truststore plays no part.
  */
 final class ControllerCertificates {
-    private static final String NAMES = "controller.listener.names";
-    private static final String PROTOCOLS = "listener.security.protocol.map";
+    private static final String CONTROLLER_LISTENER_NAMES = "controller.listener.names";
+    private static final String PROTOCOL_MAP = "listener.security.protocol.map";
 
-    /** With one of these, the nodes may not check a certificate as Kafka does by default. */
-    private static final List<String> OWN_CHECKS =
+    /** With one of these settings, the nodes may not verify a certificate as Kafka does by default. */
+    private static final List<String> CUSTOM_VERIFICATION_KEYS =
             List.of("ssl.endpoint.identification.algorithm", "ssl.engine.factory.class");
 
-    private static final Pattern REJECTION =
+    private static final Pattern FAILED_AUTHENTICATION_LINE =
             Pattern.compile("RaftManager.*Connection to node (\\d{1,9}) .*failed authentication");
 
     private final RunContext context;
     private final Roll roll;
-    private boolean isUnreachable;
-    private Set<Integer> deferred = Set.of();
+
+    /** Once the leader's certificate could not be read, the rest of the roll skips the check. */
+    private boolean isLeaderCertificateUnreadable;
+    private Set<Integer> deferredFollowers = Set.of();
 
     ControllerCertificates(RunContext context, Roll roll) {
         this.context = context;
         this.roll = roll;
     }
 
-    /** The followers that the next wave leaves out, so that it tests a new authority by an election. */
+    /** The followers of the quorum that the next wave must leave out, so that the leader's stop tests a new authority. Usually none. */
     Set<Integer> deferred() {
-        return deferred;
+        return deferredFollowers;
     }
 
-    /** A leader that shuts down still votes, so an unchanged follower can win without the changed ones. It logs that it cannot call them. */
+    /**
+     * Notes the errors that the deferred followers have logged so far, and returns a check for a new one that rejects an updated
+     * controller. Call it before the leader's stop.
+     *
+     * <p>A successful election is not enough proof. A leader that shuts down still votes, so an unchanged follower can win without the
+     * changed ones. It then logs that it cannot call them.
+     */
     Supplier<Optional<String>> rejectionFromNow() {
-        Map<Integer, List<String>> before = new TreeMap<>();
-        deferred.forEach(
-                node -> context.lifecycle().loggedErrors(node).value().ifPresent(lines -> before.put(node, lines)));
-        return () -> before.entrySet().stream()
+        Map<Integer, List<String>> earlierErrors = new TreeMap<>();
+        deferredFollowers.forEach(
+                node -> context.lifecycle().loggedErrors(node).value().ifPresent(lines -> earlierErrors.put(node, lines)));
+        return () -> earlierErrors.entrySet().stream()
                 .flatMap(log -> context.lifecycle().loggedErrors(log.getKey()).orElse(List.of()).stream()
                         .filter(line -> !log.getValue().contains(line))
-                        .map(REJECTION::matcher)
+                        .map(FAILED_AUTHENTICATION_LINE::matcher)
                         .filter(found -> found.find() && context.journal().isUpdated(Integer.parseInt(found.group(1))))
                         .map(found -> "controller " + log.getKey() + " rejects the new certificate of controller "
                                 + found.group(1)))
                 .findFirst();
     }
 
+    /**
+     * Throws if the node is a controller with a faulty certificate, and otherwise decides anew which followers are deferred. Checks nothing
+     * outside the reversible pass of an upgrade or a restart, if the quorum does not report the node's endpoint (a plain broker, or Kafka
+     * before 3.9), or if the controllers' listener has no TLS.
+     */
     void afterStart(NodeStep step, ClusterState state) {
-        deferred = Set.of();
+        deferredFollowers = Set.of();
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         int node = step.nodeId();
-        if (isUnreachable
+        if (isLeaderCertificateUnreadable
                 || !NodeUpdate.isForward(roll)
                 || quorum == null
                 || !quorum.endpoints().containsKey(node)
                 || state.onlineBrokers().isEmpty()) {
             return;
         }
+        // The settings of the controllers' listener are read from a broker's file.
         int broker = Collections.min(state.onlineBrokers());
         int leader = quorum.leadership().leaderId();
-        tlsListener(broker).ifPresent(listener -> read(quorum, leader, listener)
-                .ifPresent(proven -> read(quorum, node, listener).ifPresent(own -> {
-                    if (fault(proven).isEmpty() && fault(own).isPresent() && hasDefaultChecks(broker, listener)) {
-                        throw failure(
+        controllerListenerIfTls(broker).ifPresent(listener -> readCertificate(quorum, leader, listener)
+                .ifPresent(leaderCertificate -> readCertificate(quorum, node, listener).ifPresent(nodeCertificate -> {
+                    // A fault counts only if the leader's certificate has none, and the nodes do verify certificates.
+                    if (describeFault(leaderCertificate).isEmpty() && describeFault(nodeCertificate).isPresent() && usesDefaultVerification(broker, listener)) {
+                        throw failForCertificate(
                                 step,
                                 "Other nodes cannot connect to controller " + node
                                         + ": the certificate of its listener " + listener + " "
-                                        + fault(own).orElseThrow() + ".");
+                                        + describeFault(nodeCertificate).orElseThrow() + ".");
                     }
-                    if (!own.authority().equals(proven.authority())
+                    // The plan changed the keystore, and the certificate has another authority than the leader's.
+                    if (!nodeCertificate.authority().equals(leaderCertificate.authority())
                             && Changes.keys(context.plan().change(node)).stream()
                                     .anyMatch(key -> key.contains("ssl.keystore."))) {
-                        deferFollowers(quorum, step.role());
+                        deferFollowersIfLeaderIsDue(quorum, step.role());
                     }
                 })));
     }
 
-    /** A handshake with a plaintext listener would look like a huge request to it. */
-    private Optional<String> tlsListener(int broker) {
-        Map<String, String> file = settings(broker, Set.of(NAMES, PROTOCOLS));
-        String listener = file.getOrDefault(NAMES, "").split(",", -1)[0];
-        return BrokerListeners.protocol(file.getOrDefault(PROTOCOLS, ""), listener)
+    /** The name of the first controller listener, if it uses TLS. A plaintext listener would take a handshake for a huge request. */
+    private Optional<String> controllerListenerIfTls(int broker) {
+        Map<String, String> file = readNormalizedSettings(broker, Set.of(CONTROLLER_LISTENER_NAMES, PROTOCOL_MAP));
+        String listener = file.getOrDefault(CONTROLLER_LISTENER_NAMES, "").split(",", -1)[0];
+        return BrokerListeners.protocol(file.getOrDefault(PROTOCOL_MAP, ""), listener)
                 .filter(protocol -> protocol.endsWith("SSL"))
                 .map(any -> listener);
     }
 
-    private boolean hasDefaultChecks(int broker, String listener) {
-        Set<String> keys = new TreeSet<>(OWN_CHECKS);
-        OWN_CHECKS.forEach(key -> keys.add("listener.name." + listener.toLowerCase(Locale.ROOT) + "." + key));
-        return settings(broker, keys).values().stream().allMatch("HTTPS"::equals);
+    private boolean usesDefaultVerification(int broker, String listener) {
+        Set<String> keys = new TreeSet<>(CUSTOM_VERIFICATION_KEYS);
+        CUSTOM_VERIFICATION_KEYS.forEach(key -> keys.add("listener.name." + listener.toLowerCase(Locale.ROOT) + "." + key));
+        return readNormalizedSettings(broker, keys).values().stream().allMatch("HTTPS"::equals);
     }
 
-    private Map<String, String> settings(int broker, Set<String> keys) {
+    /** The values that the broker's file sets for these keys, in upper case and without spaces. */
+    private Map<String, String> readNormalizedSettings(int broker, Set<String> keys) {
         Map<String, String> found = new TreeMap<>();
         NextStartCheck.loaded(context, broker, keys)
                 .forEach((key, value) -> value.ifPresent(
@@ -122,26 +150,31 @@ final class ControllerCertificates {
         return found;
     }
 
-    private Optional<ListenerCertificate> read(MetadataQuorum quorum, int node, String listener) {
-        Optional<ListenerCertificate> shown = quorum.endpoints().getOrDefault(node, List.of()).stream()
+    /** Reads a controller's certificate in a TLS handshake. A failure is reported, and is remembered if the controller is the leader. */
+    private Optional<ListenerCertificate> readCertificate(MetadataQuorum quorum, int node, String listener) {
+        Optional<ListenerCertificate> certificate = quorum.endpoints().getOrDefault(node, List.of()).stream()
                 .filter(found -> found.listener().equalsIgnoreCase(listener))
                 .findFirst()
                 .flatMap(found -> context.gateway().certificate(found.endpoint()));
-        if (shown.isEmpty()) {
-            isUnreachable = node == quorum.leadership().leaderId();
+        if (certificate.isEmpty()) {
+            isLeaderCertificateUnreadable = node == quorum.leadership().leaderId();
             context.tracker().report("The certificate of controller " + node + " could not be read from here");
         }
-        return shown;
+        return certificate;
     }
 
-    private Optional<String> fault(ListenerCertificate certificate) {
+    private Optional<String> describeFault(ListenerCertificate certificate) {
         if (certificate.expires().isBefore(context.time().now())) {
             return Optional.of("expired at " + certificate.expires());
         }
         return certificate.namesHost() ? Optional.empty() : Optional.of("does not name its host");
     }
 
-    private RuntimeException failure(NodeStep step, String reason) {
+    /**
+     * Returns the exception that ends the roll. It asks for a revert if the roll gave the node requested settings; otherwise the node keeps
+     * running.
+     */
+    private RuntimeException failForCertificate(NodeStep step, String reason) {
         if (context.update().givesRequestedSettings(context, step.nodeId(), roll)) {
             return FailedRestart.REVERT.end(context, roll, step, reason, List.of(reason));
         }
@@ -155,16 +188,20 @@ final class ControllerCertificates {
                         "No further nodes were restarted. Replace the certificate and stop that node, then repeat the call, which starts it."));
     }
 
-    /** Waits for the largest minority, which the election most likely needs. The old leader's return restores the majority. */
-    private void deferFollowers(MetadataQuorum quorum, NodeRole role) {
-        Set<Integer> voters = NodeSteps.ids(roll.steps().stream()
+    /**
+     * Defers the followers that are not updated yet, once the updated voters are the largest minority (1 of 3, 2 of 5) and the leader is
+     * not among them. The election after the leader's stop then most likely needs an updated voter. If it fails, starting the old leader
+     * unchanged brings back a majority with the old authority.
+     */
+    private void deferFollowersIfLeaderIsDue(MetadataQuorum quorum, NodeRole role) {
+        Set<Integer> pendingVoters = NodeSteps.ids(roll.steps().stream()
                 .filter(step -> step.role() == role && quorum.isVoter(step.nodeId()))
                 .toList());
-        int all = voters.size();
-        voters.removeIf(context.journal()::isUpdated);
-        if (all - voters.size() == (quorum.voters().size() - 1) / 2
-                && voters.remove(quorum.leadership().leaderId())) {
-            deferred = voters;
+        int voterCountOfRole = pendingVoters.size();
+        pendingVoters.removeIf(context.journal()::isUpdated);
+        if (voterCountOfRole - pendingVoters.size() == (quorum.voters().size() - 1) / 2
+                && pendingVoters.remove(quorum.leadership().leaderId())) {
+            deferredFollowers = pendingVoters;
             context.tracker()
                     .note(
                             "The active controller is next, to test the new certificate authority before the majority uses it");

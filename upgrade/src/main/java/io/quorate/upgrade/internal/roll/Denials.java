@@ -9,22 +9,31 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Finds brokers whose authorizer denies the run since they got new settings. Other reads go to any broker, so each is asked itself.
- * The principal need not have the ACL for that question, so a denial counts only if it is new.
+ * Finds brokers whose new settings have locked the run out: their authorizer allowed its principal before the restart, and denies it now.
+ *
+ * <p>{@link NodeRestart} probes a broker before its stop, and {@link NodeReadiness} after its start. Without this class, such a broker
+ * would pass as rejoined, or its denials would end the run as a missing ACL, instead of having the broker reverted.
+ *
+ * <p>Most reads go to any broker, so they do not show which one denies the client. This class therefore sends each broker a probe that only
+ * that broker answers, a request for its own configs. The principal may never have had the ACL for the probe, so a denial counts only if
+ * the probe, or another read that is now denied, was allowed before the stop.
  */
 record Denials(RunContext context, Roll roll) {
-    /** A value of the intent to stop a broker: it let the run describe its configs. */
+    /** A key in the journal's intent to stop a broker, present if the broker allowed the probe. The text is stored in journals. */
     static final String ADMITTED = "admitted";
 
+    /**
+     * Whether the broker answers and allows the probe. False, without a probe, unless the node is a broker that gets settings in this roll.
+     */
     boolean isAdmittedBeforeNewSettings(int nodeId) {
-        return getsSettings(nodeId)
+        return isBrokerWithNewSettings(nodeId)
                 && context.gateway().answers(nodeId, SignsOfLife.PROBE)
                 && context.gateway().denial(nodeId, SignsOfLife.PROBE).isEmpty();
     }
 
-    /** A sentence for each of these brokers that admitted the run before its stop, and denies it now. */
+    /** Returns a clause for each of these brokers that allowed the probe before its stop, and denies it now. */
     List<String> sinceTheStop(List<NodeStep> steps) {
-        return of(steps, node -> context.journal()
+        return describeDenials(steps, node -> context.journal()
                 .intent(
                         RunJournal.Action.STOP,
                         RunJournal.restartKey(roll.purpose().name(), node))
@@ -32,15 +41,18 @@ record Denials(RunContext context, Roll roll) {
                 .isPresent());
     }
 
-    /** The same after a denial of a read that was allowed before the stop. */
+    /**
+     * Returns a clause for each of these brokers that got new settings and denies the probe. Call it when another read, which was allowed
+     * before the stop, has been denied: that already shows the denial to be new.
+     */
     List<String> afterADeniedRead(List<NodeStep> steps) {
-        return of(steps, this::getsSettings);
+        return describeDenials(steps, this::isBrokerWithNewSettings);
     }
 
-    private List<String> of(List<NodeStep> steps, IntPredicate counts) {
+    private List<String> describeDenials(List<NodeStep> steps, IntPredicate shouldProbe) {
         return steps.stream()
                 .map(NodeStep::nodeId)
-                .filter(counts::test)
+                .filter(shouldProbe::test)
                 .flatMap(node -> context
                         .gateway()
                         .denial(node, SignsOfLife.PROBE)
@@ -49,7 +61,7 @@ record Denials(RunContext context, Roll roll) {
                 .toList();
     }
 
-    private boolean getsSettings(int nodeId) {
+    private boolean isBrokerWithNewSettings(int nodeId) {
         return context.plan().brokerIds().contains(nodeId) && context.update().givesSettings(context, nodeId, roll);
     }
 }

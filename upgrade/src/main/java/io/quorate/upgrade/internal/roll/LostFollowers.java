@@ -20,12 +20,24 @@ import java.util.function.IntPredicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Recognizes a restarted broker that its followers cannot reach, and lets it be restarted again. Its partitions have lost their other in-sync
- * replicas, so the gate would otherwise refuse the only stop that repairs them.
+ * Recognizes a restarted broker that its followers cannot reach, and lets the gate allow the restart that repairs it.
+ *
+ * <p>{@link FollowerCheck} uses it to find the lost followers after a restart, and {@link PreStopCheck} to judge a stop of that broker, in
+ * a revert, a rollback or a repeated call. Its partitions have lost their other in-sync replicas, so without this class the gate would
+ * refuse the only stop that repairs them.
+ *
+ * <p>Only a broker that is <em>in doubt</em> can have lost followers. {@code FollowerCheck} records the doubt in the journal, so that it
+ * outlasts the call, and resolves it when the broker is verified.
+ *
+ * @param context the run
+ * @param leader the restarted broker
  */
 record LostFollowers(RunContext context, int leader) {
 
-    /** A value of the intent to stop a broker: the stop is needed only while its followers stay away. */
+    /**
+     * A key in the journal's intent to stop a broker: the stop is needed only while its followers stay away. The text is stored in
+     * journals.
+     */
     static final String IF_STILL_LOST = "ifFollowersLost";
 
     static final String REPAIR_DISCARDS =
@@ -37,6 +49,7 @@ record LostFollowers(RunContext context, int leader) {
                         + " although followers are out of sync with it. " + REPAIR_DISCARDS);
     }
 
+    /** Reads the cluster, and returns whether the broker has no lost followers. False if the topics cannot be read. */
     boolean haveReturned() {
         return RequiredReads.attempt(() -> Observed.present(context.gateway().observeReplicas()))
                 .value()
@@ -44,34 +57,37 @@ record LostFollowers(RunContext context, int leader) {
                 .isPresent();
     }
 
-    /** Whether the run has had a reason to doubt that followers can fetch from this broker, and has not seen them do so. */
+    /** Whether the run has had a reason to doubt that followers can fetch from this broker, and has not verified since that they can. */
     boolean isInDoubt() {
-        return context.journal().isIntended(Action.FOLLOWERS, key())
-                && !context.journal().isDone(Action.FOLLOWERS, key());
+        return context.journal().isIntended(Action.FOLLOWERS, journalKey())
+                && !context.journal().isDone(Action.FOLLOWERS, journalKey());
     }
 
     void doubt() {
         if (!isInDoubt()) {
-            context.journal().intend(Action.FOLLOWERS, key(), Map.of());
+            context.journal().intend(Action.FOLLOWERS, journalKey(), Map.of());
         }
     }
 
     void endDoubt() {
         if (isInDoubt()) {
-            context.journal().done(Action.FOLLOWERS, key(), Map.of());
+            context.journal().done(Action.FOLLOWERS, journalKey(), Map.of());
         }
     }
 
-    private String key() {
+    private String journalKey() {
         return String.valueOf(leader);
     }
 
-    /** The responding brokers that have left the ISR of every partition of this leader since the run began. None unless it is in doubt. */
+    /**
+     * Returns the followers that have dropped out of this leader's ISRs since the run began, are in none of them now, and respond to a
+     * probe. Returns none unless the leader is in doubt.
+     */
     Set<Integer> in(ClusterState state) {
         if (!isInDoubt()) {
             return Set.of();
         }
-        Set<Integer> lost = behind(state, node -> node == leader);
+        Set<Integer> lost = newlyOutOfSyncFollowers(state, node -> node == leader);
         led(state).values().forEach(partition -> partition.isr().forEach(lost::remove));
         // A broker that is down or frozen leaves an ISR through no fault of the leader.
         lost.removeIf(node ->
@@ -79,37 +95,44 @@ record LostFollowers(RunContext context, int leader) {
         return lost;
     }
 
-    /** A follower that shares no ISR with another broker may just be catching up, so it is no evidence against this leader. */
+    /**
+     * Whether the fault must be this leader's: under other leaders, each follower shares an ISR with another broker, and has dropped out of
+     * none. A follower that shares no ISR may just be catching up, so it is no evidence against this leader.
+     */
     boolean areInSyncElsewhere(ClusterState state, Set<Integer> followers) {
-        IntPredicate others = node -> node != leader && node != Partition.NO_LEADER;
+        IntPredicate isOtherLeader = node -> node != leader && node != Partition.NO_LEADER;
         Set<Integer> inSync = new TreeSet<>();
-        ledBy(state, others).values().stream()
+        partitionsLedBy(state, isOtherLeader).values().stream()
                 .map(Partition::isr)
                 .filter(isr -> isr.size() > 1)
                 .forEach(inSync::addAll);
-        return inSync.containsAll(followers) && Collections.disjoint(followers, behind(state, others));
+        return inSync.containsAll(followers) && Collections.disjoint(followers, newlyOutOfSyncFollowers(state, isOtherLeader));
     }
 
     Map<TopicPartition, Partition> led(ClusterState state) {
-        return ledBy(state, node -> node == leader);
+        return partitionsLedBy(state, node -> node == leader);
     }
 
-    private Set<Integer> behind(ClusterState state, IntPredicate leaders) {
-        Set<String> earlier = Verifier.outOfSyncBefore(context);
-        Set<Integer> behind = new TreeSet<>();
-        ledBy(state, leaders).forEach((name, partition) -> partition.replicas().stream()
+    /**
+     * The brokers that are out of an ISR under the selected leaders. Ignores reassignments, and replicas that were out of sync when the run
+     * began.
+     */
+    private Set<Integer> newlyOutOfSyncFollowers(ClusterState state, IntPredicate isSelectedLeader) {
+        Set<String> outOfSyncBefore = Verifier.outOfSyncBefore(context);
+        Set<Integer> outOfSync = new TreeSet<>();
+        partitionsLedBy(state, isSelectedLeader).forEach((name, partition) -> partition.replicas().stream()
                 .filter(node -> !partition.isr().contains(node)
                         && !partition.isReassigning()
-                        && !earlier.contains(ReadinessCriteria.replica(name, node)))
-                .forEach(behind::add));
-        return behind;
+                        && !outOfSyncBefore.contains(ReadinessCriteria.replica(name, node)))
+                .forEach(outOfSync::add));
+        return outOfSync;
     }
 
-    private static Map<TopicPartition, Partition> ledBy(ClusterState state, IntPredicate leaders) {
+    private static Map<TopicPartition, Partition> partitionsLedBy(ClusterState state, IntPredicate isSelectedLeader) {
         Map<TopicPartition, Partition> found = new HashMap<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
-                if (leaders.test(topic.leader(index))) {
+                if (isSelectedLeader.test(topic.leader(index))) {
                     found.put(topic.topicPartition(index), topic.partition(index));
                 }
             }
@@ -118,8 +141,11 @@ record LostFollowers(RunContext context, int leader) {
     }
 
     /**
-     * The state by which the gate judges the stop of this broker, with its lost followers back in the ISRs; empty if it has lost none. Those
-     * partitions keep their committed records if the storage persists. A topic that allows unclean elections would not, so it stays as it is.
+     * Returns the state by which the gate judges a stop of this broker: a copy in which its lost followers are back in its ISRs. Returns
+     * empty if it has lost none, or if the fault may be theirs.
+     *
+     * <p>The stop takes those partitions offline, but they keep their committed records if the storage persists. A topic that allows
+     * unclean elections could lose them, so it keeps its real ISRs, and the gate judges those.
      */
     Optional<ClusterState> forRepair(ClusterState state) {
         Set<Integer> lost = in(state);
@@ -127,7 +153,7 @@ record LostFollowers(RunContext context, int leader) {
             return Optional.empty();
         }
         Map<String, Topic> topics = new HashMap<>(state.topics().orElse(Map.of()));
-        topics.replaceAll((name, topic) -> allowsUncleanElection(state, name) ? topic : withFollowers(topic, lost));
+        topics.replaceAll((name, topic) -> allowsUncleanElection(state, name) ? topic : withLostFollowersInIsr(topic, lost));
         return Optional.of(state.toBuilder()
                 .topics(Observed.of(topics, state.topics().gaps()))
                 .build());
@@ -140,7 +166,7 @@ record LostFollowers(RunContext context, int leader) {
                 .isPresent();
     }
 
-    private Topic withFollowers(Topic topic, Set<Integer> lost) {
+    private Topic withLostFollowersInIsr(Topic topic, Set<Integer> lost) {
         Topic.Builder repaired = Topic.builder(topic.name()).id(topic.id());
         for (Partition partition : topic.partitions()) {
             List<Integer> isr = partition.replicas().stream()

@@ -16,44 +16,50 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Proves that the new process of a node is at work. Kafka continues describing the old one for a while: a controller counts as
- * caught up for seconds after its last fetch, and a broker whose controlled shutdown failed stays in every ISR until its session
- * ends. Create it when the old processes are gone.
+ * Proves that the new process of a restarted node is alive. {@link NodeReadiness} requires this proof before it trusts ISRs or the quorum.
+ *
+ * <p>Without it, the run could take the old process for the new one, because Kafka goes on describing the old one for a while: a controller
+ * counts as caught up for seconds after its last fetch, and a broker whose controlled shutdown failed stays in every ISR until its session
+ * ends. Create an instance only after the old processes are gone.
  */
 final class NodeLiveness {
     private final RunContext context;
-    private final Set<Integer> alive = new HashSet<>();
-    private final Map<Integer, Optional<Instant>> firstSeenFetch = new HashMap<>();
+    private final Set<Integer> provenAlive = new HashSet<>();
+    private final Map<Integer, Optional<Instant>> firstObservedFetch = new HashMap<>();
 
     NodeLiveness(RunContext context) {
         this.context = context;
     }
 
-    /** Why the node is not known to be alive. Once it is, the cluster is not asked again. */
+    /** Returns why the node is not yet proven alive, or empty if it is. A proof is remembered, so the cluster is not asked again. */
     Optional<String> missing(NodeStep step) {
-        if (alive.contains(step.nodeId())) {
+        if (provenAlive.contains(step.nodeId())) {
             return Optional.empty();
         }
-        Optional<String> missing = step.role().isBroker() ? ofBroker(step.nodeId()) : ofController(step.nodeId());
-        if (missing.isEmpty()) {
-            alive.add(step.nodeId());
+        Optional<String> reason = step.role().isBroker() ? whyBrokerIsNotProvenAlive(step.nodeId()) : whyControllerIsNotProvenAlive(step.nodeId());
+        if (reason.isEmpty()) {
+            provenAlive.add(step.nodeId());
         }
-        return missing;
+        return reason;
     }
 
-    /** A broker takes requests only after it has registered, and it cannot register while the old session lasts. */
-    private Optional<String> ofBroker(int nodeId) {
+    /**
+     * A broker must be online and answer a request itself. That proves the new process: it takes requests only after it has registered, and
+     * it cannot register while the old session lasts.
+     */
+    private Optional<String> whyBrokerIsNotProvenAlive(int nodeId) {
         if (!context.gateway().observeBrokers().onlineBrokers().contains(nodeId)) {
             return Optional.of("broker " + nodeId + " is not registered or is fenced");
         }
         return context.gateway().answers(nodeId) ? Optional.empty() : Optional.of(silent(nodeId));
     }
 
+    /** The reason for a broker that is online but does not answer. {@link NodeReadiness} looks for this text to choose whose login to test. */
     static String silent(int nodeId) {
         return "broker " + nodeId + " does not respond";
     }
 
-    /** A sentence for each of these brokers that refuses the login of the run's client. */
+    /** Probes the brokers among these nodes, and returns a clause for each that refuses the login of the run's client. */
     static List<String> refusedLogins(RunContext context, List<NodeStep> steps) {
         return steps.stream()
                 .filter(step -> step.role().isBroker())
@@ -66,17 +72,20 @@ final class NodeLiveness {
                 .toList();
     }
 
-    /** Times are only compared with each other: they come from the clock of the quorum's leader. */
-    private Optional<String> ofController(int nodeId) {
+    /**
+     * A dedicated controller must have a fetch time that differs from the first one observed, which may be that of the old process. The
+     * times come from the clock of the quorum's leader, so they are compared only with each other.
+     */
+    private Optional<String> whyControllerIsNotProvenAlive(int nodeId) {
         Observed<MetadataQuorum> quorum = context.gateway().observeReplicas().quorum();
         RunStoppedException.ifDenied(quorum.gaps());
         if (quorum.value().isEmpty()) {
             return Optional.of("could not read " + quorum.gaps().get(0).describe());
         }
-        Optional<Instant> fetch = quorum.value().get().replica(nodeId).flatMap(replica -> replica.progress()
+        Optional<Instant> latestFetch = quorum.value().get().replica(nodeId).flatMap(replica -> replica.progress()
                 .lastFetchedAt());
-        Optional<Instant> first = firstSeenFetch.computeIfAbsent(nodeId, id -> fetch);
-        return fetch.isPresent() && !fetch.equals(first)
+        Optional<Instant> firstFetch = firstObservedFetch.computeIfAbsent(nodeId, id -> latestFetch);
+        return latestFetch.isPresent() && !latestFetch.equals(firstFetch)
                 ? Optional.empty()
                 : Optional.of("controller " + nodeId + " has not fetched the metadata log since it started");
     }

@@ -10,46 +10,56 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Requires that the processes which rejoined the cluster keep running. A node may exit as soon as it has to lead, and a supervisor may
- * start it again before Kafka notices.
+ * Fails a node whose process exits, or is replaced, after it has rejoined the cluster. The {@link NodeFailedException} leads to a revert.
+ *
+ * <p>{@link NodeRoller} creates it when {@link NodeReadiness} has passed. It is checked during the waits of the {@link FollowerCheck} and
+ * the {@link Soak}, and once more before the restart is recorded as done. A node may exit as soon as it has to lead, and a supervisor may
+ * start it again before Kafka notices, so the cluster's metadata alone could miss the crash.
  */
 final class ProcessWatch {
     private final RunContext context;
     private final List<NodeStep> steps;
-    private final Map<Integer, NodeStatus> rejoined;
+    private final Map<Integer, NodeStatus> rejoinedStatuses;
     private final Stopwatch sinceCheck;
 
-    ProcessWatch(RunContext context, List<NodeStep> steps, Map<Integer, NodeStatus> rejoined) {
+    ProcessWatch(RunContext context, List<NodeStep> steps, Map<Integer, NodeStatus> rejoinedStatuses) {
         this.context = context;
         this.steps = steps;
-        this.rejoined = new HashMap<>(rejoined);
+        this.rejoinedStatuses = new HashMap<>(rejoinedStatuses);
         this.sinceCheck = new Stopwatch(context.time());
     }
 
-    /** For every poll of a long wait: each question to the lifecycle may be a login on the node's host. */
+    /**
+     * Checks only at intervals, so that a wait can call it at every poll. Each question to the lifecycle may be a login on the node's host.
+     */
     void requireIfDue() {
         if (sinceCheck.isDue(context.settings().polling().longest().multipliedBy(2))) {
             require();
         }
     }
 
+    /** Throws if a node is stopped or runs as another process. A status that is unknown passes. */
     void require() {
         for (NodeStep step : steps) {
-            NodeStatus now = context.lifecycle().status(step.nodeId());
-            NodeStatus first = rejoined.merge(step.nodeId(), now, (known, later) -> known.isRunning() ? known : later);
-            if (now.isStopped() || (now.isRunning() && isAnotherProcess(first, now))) {
+            NodeStatus current = context.lifecycle().status(step.nodeId());
+            // Compare with the first status that showed the node running. The one at its rejoin may have been unknown.
+            NodeStatus rejoined = rejoinedStatuses.merge(step.nodeId(), current, (known, later) -> known.isRunning() ? known : later);
+            if (current.isStopped() || (current.isRunning() && isAnotherProcess(rejoined, current))) {
                 throw new NodeFailedException(
                         List.of(step),
                         List.of("Node " + step.nodeId() + " rejoined and then exited unexpectedly"
-                                + (now.isRunning() ? ", and was started again outside this run. " : ". ")
+                                + (current.isRunning() ? ", and was started again outside this run. " : ". ")
                                 + ServerLog.explain(context.lifecycle(), step.nodeId())));
             }
         }
     }
 
-    /** A pod keeps its id when the kubelet restarts its container, but then reports how the previous one exited. */
-    private static boolean isAnotherProcess(NodeStatus first, NodeStatus now) {
-        return !now.startId().equals(first.startId())
-                || (now.exitCode().isPresent() && !now.exitCode().equals(first.exitCode()));
+    /**
+     * Also compares exit codes: a pod keeps its start id when the kubelet restarts its container, but then reports how the previous one
+     * exited.
+     */
+    private static boolean isAnotherProcess(NodeStatus rejoined, NodeStatus current) {
+        return !current.startId().equals(rejoined.startId())
+                || (current.exitCode().isPresent() && !current.exitCode().equals(rejoined.exitCode()));
     }
 }

@@ -18,65 +18,72 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a node still lacks to be back in the cluster. That its port is open says nothing: a broker with the wrong protocol
- * version answers clients and never joins an ISR.
+ * Lists what a restarted node still lacks to count as rejoined. {@link NodeReadiness} applies it to each poll once the nodes are alive.
+ *
+ * <p>A broker must be online and in the ISR of each of its partitions. A KRaft controller must be in a quorum that has a leader and is
+ * caught up. A combined node needs both. An open port would not be enough: a broker with the wrong protocol version answers clients and
+ * never joins an ISR.
+ *
+ * @param era whether the cluster uses ZooKeeper or KRaft
+ * @param outOfSyncBefore the replicas that were out of sync when the run began, as named by {@link #replica}; they are not waited for
  */
 record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
 
-    /** Sentences; none if the node is back. */
+    /** Returns a clause for each condition that the node does not meet; none if it is ready. Ends the run if a needed read was denied. */
     List<String> missing(ClusterState state, NodeStep step) {
-        List<String> missing = new ArrayList<>();
+        List<String> unmet = new ArrayList<>();
         if (step.role().isController() && era == Era.KRAFT) {
-            checkController(state, step.nodeId(), missing);
+            addUnmetControllerConditions(state, step.nodeId(), unmet);
         }
         if (step.role().isBroker()) {
-            checkBroker(state, step.nodeId(), missing);
+            addUnmetBrokerConditions(state, step.nodeId(), unmet);
         }
-        return missing;
+        return unmet;
     }
 
-    private void checkController(ClusterState state, int nodeId, List<String> missing) {
+    private void addUnmetControllerConditions(ClusterState state, int nodeId, List<String> unmet) {
         RunStoppedException.ifDenied(state.quorum().gaps());
-        state.quorum().gaps().forEach(gap -> missing.add(Reasons.concat("could not read ", gap.describe())));
+        state.quorum().gaps().forEach(gap -> unmet.add(Reasons.concat("could not read ", gap.describe())));
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null) {
             return;
         }
         if (quorum.leadership().leaderId() < 0) {
-            missing.add("the quorum has no leader");
+            unmet.add("the quorum has no leader");
         }
         if (quorum.replica(nodeId).isEmpty()) {
-            missing.add("controller " + nodeId + " has not joined the quorum");
+            unmet.add("controller " + nodeId + " has not joined the quorum");
         }
-        missing.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
+        unmet.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
     }
 
-    private void checkBroker(ClusterState state, int nodeId, List<String> missing) {
+    private void addUnmetBrokerConditions(ClusterState state, int nodeId, List<String> unmet) {
         if (!state.onlineBrokers().contains(nodeId)) {
-            missing.add("broker " + nodeId + " is "
+            unmet.add("broker " + nodeId + " is "
                     + (state.broker(nodeId).isPresent() ? "registered but fenced" : "not registered"));
             return;
         }
         RunStoppedException.ifDenied(state.topics().gaps());
-        // A topic that was deleted since it was listed is no gap that matters.
+        // A topic that was deleted after it was listed has no ISR to wait for, so its gap is ignored.
         state.topics().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
-                .forEach(gap -> missing.add(Reasons.concat("could not read ", gap.describe())));
-        List<String> behind = new ArrayList<>();
+                .forEach(gap -> unmet.add(Reasons.concat("could not read ", gap.describe())));
+        List<String> outOfSyncPartitions = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
-                if (isBehind(topic, index, nodeId)) {
-                    behind.add(topic.topicPartition(index).toString());
+                if (hasYetToRejoinIsr(topic, index, nodeId)) {
+                    outOfSyncPartitions.add(topic.topicPartition(index).toString());
                 }
             }
         }
-        if (!behind.isEmpty()) {
-            missing.add("broker " + nodeId + " is not in the ISR of " + behind.size() + " of its partitions: "
-                    + Text.list(behind));
+        if (!outOfSyncPartitions.isEmpty()) {
+            unmet.add("broker " + nodeId + " is not in the ISR of " + outOfSyncPartitions.size() + " of its partitions: "
+                    + Text.list(outOfSyncPartitions));
         }
     }
 
-    private boolean isBehind(Topic topic, int index, int nodeId) {
+    /** Whether the node has a replica of this partition that is out of sync, and was not so already when the run began. */
+    private boolean hasYetToRejoinIsr(Topic topic, int index, int nodeId) {
         for (int position = 0; position < topic.replicationFactor(index); position++) {
             if (topic.replica(index, position) == nodeId) {
                 return !topic.isInSync(index, nodeId)
@@ -86,7 +93,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
         return false;
     }
 
-    /** How a replica is named in the baseline. */
+    /** Names a replica, for example {@code orders-0/2}. The baseline in the run's journal stores these names. */
     static String replica(TopicPartition partition, int nodeId) {
         return partition + "/" + nodeId;
     }

@@ -8,33 +8,40 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The latest polls of a roll at brokers, ISRs and the quorum. The polls that show one node to be back also show whether the next
- * may stop, so the gate counts them.
+ * Remembers a roll's latest consecutive polls of brokers, ISRs and the quorum, so that the gate can reuse them.
+ *
+ * <p>The checks after a restart ({@link NodeReadiness}, {@link PreferredLeaderElection}, {@link FollowerCheck}) read the cluster through
+ * this class. Their polls also show whether the next wave may stop, so {@link PreStopCheck} counts them among the polls that must agree,
+ * instead of waiting for as many new ones.
  */
 final class RecentPolls {
     private final RunContext context;
-    private final Stopwatch sinceLatest;
+    private final Stopwatch sinceLatestPoll;
     private List<ClusterState> states = List.of();
 
     RecentPolls(RunContext context) {
         this.context = context;
-        this.sinceLatest = new Stopwatch(context.time());
+        this.sinceLatestPoll = new Stopwatch(context.time());
     }
 
+    /** Reads the cluster, and remembers the state as the latest poll. */
     ClusterState observe() {
-        List<ClusterState> row = new ArrayList<>(inARow());
-        states = List.of(); // a poll that fails breaks the row
+        List<ClusterState> consecutive = new ArrayList<>(inARow());
+        states = List.of(); // if the read throws, the earlier polls no longer count
         ClusterState state = context.gateway().observeReplicas();
-        row.add(state);
-        int kept = Math.min(row.size(), context.settings().polling().agreeing() - 1);
-        states = List.copyOf(row.subList(row.size() - kept, row.size()));
-        sinceLatest.restart();
+        consecutive.add(state);
+        int keptCount = Math.min(consecutive.size(), context.settings().polling().agreeing() - 1);
+        states = List.copyOf(consecutive.subList(consecutive.size() - keptCount, consecutive.size()));
+        sinceLatestPoll.restart();
         return state;
     }
 
-    /** Oldest first, and one fewer than have to agree: the gate always polls itself, too. None after a pause or a soak. */
+    /**
+     * Returns the remembered states, oldest first. They are at most one fewer than must agree, because the gate always makes one poll
+     * itself. Returns none if the latest is too old, as after a pause or a soak.
+     */
     List<ClusterState> inARow() {
-        return sinceLatest.hasLasted(context.settings().polling().longest().multipliedBy(2)) ? List.of() : states;
+        return sinceLatestPoll.hasLasted(context.settings().polling().longest().multipliedBy(2)) ? List.of() : states;
     }
 
     void forget() {

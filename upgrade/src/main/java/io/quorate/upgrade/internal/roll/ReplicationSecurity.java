@@ -18,63 +18,77 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** How followers connect to a restarted broker, from the values of its file. Without access to those, nothing counts as secured. */
+/**
+ * Describes how followers connect to a broker: whether that connection is secured, whether the roll's change can break it, and how long the
+ * broker takes to drop followers that cannot fetch.
+ *
+ * <p>{@link FollowerCheck} uses it after a restart to decide how long to wait and whether a revert may help, and {@link PreStopCheck} to
+ * decide when a broker with lost followers is due for a repair. It also recognizes a change of the brokers' password, which would otherwise
+ * look like a broken broker.
+ *
+ * @param context the run
+ * @param roll the roll that restarts the broker
+ * @param leader the broker that the followers fetch from
+ * @param file the relevant settings in that broker's file; empty if they cannot be read, and then nothing counts as secured
+ */
 record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String, Optional<String>> file) {
 
-    private static final String LISTENER = "inter.broker.listener.name";
-    private static final String PROTOCOL = "security.inter.broker.protocol";
+    private static final String INTER_BROKER_LISTENER = "inter.broker.listener.name";
+    private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
 
-    private static final String MECHANISM = "sasl.mechanism.inter.broker.protocol";
+    private static final String INTER_BROKER_MECHANISM = "sasl.mechanism.inter.broker.protocol";
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String MAX_LAG = "replica.lag.time.max.ms";
     private static final Pattern WRONG_PASSWORD = Pattern.compile("invalid credentials|Invalid username or password");
 
+    /** Matches the settings that can decide whether followers may connect and fetch. */
     private static final Pattern ACCESS_KEY = Pattern.compile(
             "ssl\\.|sasl\\.|listener|advertised|security|authorizer|super\\.users|\\.acl\\.|principal|max\\.connection");
 
     /** How long a shrunk ISR may take to reach the metadata. */
     static final Duration PROPAGATION = Duration.ofSeconds(3);
 
+    /** Reads the settings from the running broker. */
     static ReplicationSecurity of(RunContext context, Roll roll, int leader) {
         return new ReplicationSecurity(
                 context,
                 roll,
                 leader,
                 NextStartCheck.loaded(
-                        context, leader, Set.of(LISTENER, PROTOCOL, PROTOCOLS, MECHANISM, AUTHORIZER, MAX_LAG)));
+                        context, leader, Set.of(INTER_BROKER_LISTENER, INTER_BROKER_PROTOCOL, PROTOCOLS, INTER_BROKER_MECHANISM, AUTHORIZER, MAX_LAG)));
     }
 
-    private Optional<String> value(String key) {
+    private Optional<String> normalizedValue(String key) {
         return file.getOrDefault(key, Optional.empty())
                 .map(text -> text.replace(" ", "").toUpperCase(Locale.ROOT))
                 .filter(text -> !text.isEmpty());
     }
 
-    private String protocol() {
-        String listener = value(LISTENER).or(() -> value(PROTOCOL)).orElse("PLAINTEXT");
-        return BrokerListeners.parse(value(PROTOCOLS).orElse(""))
+    private String interBrokerProtocol() {
+        String listener = normalizedValue(INTER_BROKER_LISTENER).or(() -> normalizedValue(INTER_BROKER_PROTOCOL)).orElse("PLAINTEXT");
+        return BrokerListeners.parse(normalizedValue(PROTOCOLS).orElse(""))
                 .getOrDefault(listener, listener)
                 .replace(":", "");
     }
 
     boolean isSecured() {
-        return !protocol().equals("PLAINTEXT") || value(AUTHORIZER).isPresent();
+        return !interBrokerProtocol().equals("PLAINTEXT") || normalizedValue(AUTHORIZER).isPresent();
     }
 
     Duration maxLag() {
-        return Duration.ofMillis(value(MAX_LAG)
+        return Duration.ofMillis(normalizedValue(MAX_LAG)
                 .filter(text -> text.matches("\\d{1,12}"))
                 .map(Long::valueOf)
                 .orElse(30_000L));
     }
 
     /**
-     * The brokers that may still have a password which this one rejects. When their password is replaced, only their own restarts end that,
-     * and those must come before they leave its ISRs.
+     * The other brokers that this roll has not restarted yet, if brokers log in with a password (PLAIN or SCRAM). When the password is
+     * replaced, the leader may reject them until their own restarts, and those must come before they leave its ISRs.
      */
-    private List<Integer> withOldLogin() {
+    private List<Integer> brokersThatMayHaveOldPassword() {
         boolean hasPassword =
-                protocol().startsWith("SASL") && value(MECHANISM).orElse("").matches("PLAIN|SCRAM.*");
+                interBrokerProtocol().startsWith("SASL") && normalizedValue(INTER_BROKER_MECHANISM).orElse("").matches("PLAIN|SCRAM.*");
         return context.plan().brokerIds().stream()
                 .filter(node -> hasPassword && node != leader)
                 .filter(node -> !context.journal()
@@ -84,27 +98,37 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
                 .toList();
     }
 
+    /** Whether the only settings that the roll changes on the leader are JAAS configs, and other brokers may still have the old password. */
     boolean changesOnlyLogin() {
-        return !withOldLogin().isEmpty()
+        return !brokersThatMayHaveOldPassword().isEmpty()
                 && !changedKeys().isEmpty()
-                && changedKeys().stream().allMatch(ReplicationSecurity::isLogin);
+                && changedKeys().stream().allMatch(ReplicationSecurity::isJaasConfigKey);
     }
 
-    /** A password can also change in a file. If no log tells, that is assumed unless the roll changes only other settings. */
+    /**
+     * Whether the leader seems to reject these followers only because they still have the old password. That can happen without a requested
+     * change, because a password can also change in a file.
+     *
+     * <p>The last fetch error of one follower that is not restarted yet decides. If its log cannot be read, the answer is yes, unless the
+     * roll changes settings and none of them is a JAAS config.
+     */
     boolean rejectsOldLogins(Set<Integer> followers) {
-        return withOldLogin().stream().filter(followers::contains).limit(1).anyMatch(follower -> fetchErrors(follower)
+        return brokersThatMayHaveOldPassword().stream().filter(followers::contains).limit(1).anyMatch(follower -> fetchErrors(follower)
                 .map(lines -> !lines.isEmpty()
                         && WRONG_PASSWORD.matcher(lines.get(lines.size() - 1)).find())
                 .orElseGet(() ->
-                        changedKeys().isEmpty() || changedKeys().stream().anyMatch(ReplicationSecurity::isLogin)));
+                        changedKeys().isEmpty() || changedKeys().stream().anyMatch(ReplicationSecurity::isJaasConfigKey)));
     }
 
-    /** The leader looks for lagging followers twice within {@code replica.lag.time.max.ms}. */
+    /**
+     * The longest time until the metadata shows that a follower which cannot fetch has left the ISR: 48 s by default. The leader looks for
+     * lagging followers twice within {@code replica.lag.time.max.ms}, so it drops one after at most 1.5 times that.
+     */
     Duration shrinkTime() {
         return maxLag().multipliedBy(3).dividedBy(2).plus(PROPAGATION);
     }
 
-    /** Whether the roll changes the release, or a setting that decides whether followers can connect. */
+    /** Whether the run changes the release, or the roll changes a setting that decides whether followers can connect. */
     boolean mayAffectFollowers() {
         return context.plan().request().target().isPresent()
                 || changedKeys().stream().anyMatch(ACCESS_KEY.asPredicate());
@@ -114,7 +138,7 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
         return Changes.keys(context.update().ownChange(context, leader, roll));
     }
 
-    private static boolean isLogin(String key) {
+    private static boolean isJaasConfigKey(String key) {
         return key.endsWith("sasl.jaas.config");
     }
 

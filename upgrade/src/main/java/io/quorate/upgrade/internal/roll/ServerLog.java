@@ -14,176 +14,199 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds in a broker's log why it ended, whatever the layout: an error, and the exception below it. */
+/**
+ * Extracts from a node's log why it failed: the error and the exception below it, whatever the log's layout.
+ *
+ * <p>A run quotes that in its messages when a node does not start, exits, or is slow to rejoin, so that the operator need not search the
+ * host. It also passes on some errors as warnings after a restart. The only decision that rests on this class is a migration's, which looks
+ * for certain errors of its controllers with {@link #lastError}.
+ */
 public final class ServerLog {
-    /** Written by every release at its start; what stands above it is about an earlier process. */
-    private static final String START = "Log4jControllerRegistration";
+    /** Every release logs this at its start. The lines above it are about an earlier process. */
+    private static final String START_MARKER = "Log4jControllerRegistration";
 
-    private static final Pattern LEVEL = Pattern.compile("\\b(?:TRACE|DEBUG|INFO|WARN|(ERROR|FATAL))\\b[\\s:]*");
-    /** What the JVM says when it does not get as far as to Kafka's log, or is at its end. */
-    private static final Pattern JVM = Pattern.compile("(?:Error|Exception in thread|Terminating due to).*");
+    /** Matches any log level. Group 1 is set only for ERROR and FATAL. */
+    private static final Pattern LOG_LEVEL = Pattern.compile("\\b(?:TRACE|DEBUG|INFO|WARN|(ERROR|FATAL))\\b[\\s:]*");
 
-    private static final Pattern EXCEPTION =
+    /** What the JVM itself prints when it fails before Kafka can log, or when it terminates. */
+    private static final Pattern JVM_ERROR = Pattern.compile("(?:Error|Exception in thread|Terminating due to).*");
+
+    /** The first line of an exception or of one of its causes. The groups are its package, its simple name, and its message with the colon. */
+    private static final Pattern EXCEPTION_LINE =
             Pattern.compile("\\s*(?:Caused by: )?((?:[a-z]\\w*\\.)+)([A-Z][\\w$]*)((?:: .*)?)");
-    /** The logger, after the message as in Kafka's own layout, or before it as in others. */
-    private static final Pattern LOGGER = Pattern.compile(" \\([\\w.$]+\\)$|^(?:\\[[^]]*] )?[\\w.$]+ - ");
 
-    private static final int LONGEST = 500;
-    private static final int JOURNAL_LINES = 10;
+    /** The logger's name, after the message as in Kafka's own layout, or before it as in others. */
+    private static final Pattern LOGGER_NAME = Pattern.compile(" \\([\\w.$]+\\)$|^(?:\\[[^]]*] )?[\\w.$]+ - ");
 
-    /** The node script's prefixes for lines of the unit's journal, and for its own findings. */
-    private static final String JOURNAL = "journal: ";
+    private static final int MAX_TEXT_LENGTH = 500;
+    private static final int MAX_JOURNAL_LINES = 10;
 
-    private static final String FINDING = "quorate-node: ";
+    /** The node script puts this before lines from the systemd unit's journal, which has nothing to do with the run's journal. */
+    private static final String JOURNAL_PREFIX = "journal: ";
+
+    /** The node script puts this before its own findings, such as another unit that stayed down after Kafka's stop. */
+    private static final String FINDING_PREFIX = "quorate-node: ";
 
     private ServerLog() {}
 
-    private record Failure(boolean isFatal, String message, List<String> exceptions, Optional<String> ofKafka) {
+    /** A logged error, with the exceptions below it from the outermost to the root cause. */
+    private record Failure(boolean isFatal, String message, List<String> exceptions, Optional<String> deepestKafkaException) {
+        /** The message, the deepest of Kafka's own exceptions (or else the root cause), and the root cause if it adds anything. */
         String describe() {
             if (exceptions.isEmpty()) {
                 return shortened(message);
             }
-            String root = exceptions.get(exceptions.size() - 1);
-            String said = ofKafka.orElse(root);
-            String rootMessage = root.substring(root.indexOf(':') + 1).strip();
-            return shortened(message) + ": " + shortened(said)
-                    + (said.contains(rootMessage) ? "" : ", caused by " + shortened(root));
+            String rootCause = exceptions.get(exceptions.size() - 1);
+            String mainException = deepestKafkaException.orElse(rootCause);
+            String rootMessage = rootCause.substring(rootCause.indexOf(':') + 1).strip();
+            return shortened(message) + ": " + shortened(mainException)
+                    + (mainException.contains(rootMessage) ? "" : ", caused by " + shortened(rootCause));
         }
 
         private static String shortened(String text) {
-            return text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "...";
+            return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
         }
     }
 
-    /** Reports what is wrong with a node that has rejoined, or beside it on its host. */
+    /** Warns of two things about a node that has rejoined: a logged version or schema error, and the node script's findings on its host. */
     static void warnOfErrors(RunContext context, int nodeId) {
         List<String> errors = context.lifecycle().loggedErrors(nodeId).orElse(List.of());
         errors.stream()
                 .filter(line -> line.contains("Invalid version") || line.contains("SchemaException"))
                 .findFirst()
                 .ifPresent(line -> context.tracker().warn("Node " + nodeId + " logged: " + line));
-        after(FINDING, errors)
+        linesWithPrefixRemoved(FINDING_PREFIX, errors)
                 .forEach(line -> context.tracker().warn("On the host of node " + nodeId + ", " + line + "."));
     }
 
-    private static List<String> after(String prefix, List<String> lines) {
+    private static List<String> linesWithPrefixRemoved(String prefix, List<String> lines) {
         return lines.stream()
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> line.substring(prefix.length()))
                 .toList();
     }
 
-    /** A shell or a JVM reports in no fixed format. Long lines are left out, because a secret that was cut would not be recognized. */
-    private static String quote(List<String> journal) {
+    /**
+     * Joins the last distinct lines of a unit's journal, without stack frames. They are not parsed, because a shell or a JVM reports in no
+     * fixed format. Long lines are left out rather than cut, because a secret that was cut would not be recognized.
+     */
+    private static String quoteJournal(List<String> journal) {
         List<String> lines = journal.stream()
                 .map(String::strip)
-                .filter(line -> !line.startsWith("at ") && line.length() <= LONGEST)
+                .filter(line -> !line.startsWith("at ") && line.length() <= MAX_TEXT_LENGTH)
                 .distinct()
                 .toList();
-        return String.join(" | ", lines.subList(Math.max(0, lines.size() - JOURNAL_LINES), lines.size()));
+        return String.join(" | ", lines.subList(Math.max(0, lines.size() - MAX_JOURNAL_LINES), lines.size()));
     }
 
-    /** A sentence on what the log of a node says, or on why nobody knows. */
+    /** Returns a sentence for the operator on what the node's log says about its failure, or on why the log could not be read. */
     static String explain(BrokerLifecycle lifecycle, int nodeId) {
         String hint = lifecycle instanceof CommandLifecycle ? " With systemd, also see journalctl for its unit." : "";
         Observed<List<String>> log = lifecycle.serverLog(nodeId);
-        Observed<List<String>> errors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);
-        if (errors.value().isEmpty()) {
+        Observed<List<String>> logOrErrors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);
+        if (logOrErrors.value().isEmpty()) {
             return "Check its log for the cause; Quorate could not read it: "
                     + log.gaps().get(0).describe() + "." + hint;
         }
-        List<String> journal = after(JOURNAL, errors.value().get()).stream()
+        List<String> journal = linesWithPrefixRemoved(JOURNAL_PREFIX, logOrErrors.value().get()).stream()
                 .map(Secrets::hideAssigned)
                 .toList();
-        if (!journal.isEmpty() && lastStart(journal) == 0) {
-            return "Its unit's journal (journalctl) says: \"" + quote(journal) + "\".";
+        // The unit's journal does not show Kafka starting, so quote it instead of parsing it as Kafka's log.
+        if (!journal.isEmpty() && indexAfterLastStart(journal) == 0) {
+            return "Its unit's journal (journalctl) says: \"" + quoteJournal(journal) + "\".";
         }
-        List<String> lines = journal.isEmpty() ? errors.value().get() : journal;
-        boolean failsInReplay =
-                lines.stream().skip(lastStart(lines)).anyMatch(line -> line.contains("maybeReplayClearElrRecord"));
+        List<String> lines = journal.isEmpty() ? logOrErrors.value().get() : journal;
+        boolean hasMinIsrReplayBug =
+                lines.stream().skip(indexAfterLastStart(lines)).anyMatch(line -> line.contains("maybeReplayClearElrRecord"));
         return cause(lines)
                         .map(cause -> "Its log says: " + cause + (cause.endsWith(".") ? "" : "."))
                         .orElse("Its log contains no error." + hint)
-                + (failsInReplay ? " To repair it, " + MinIsrReplay.REPAIR + "." : "");
+                + (hasMinIsrReplayBug ? " To repair it, " + MinIsrReplay.REPAIR + "." : "");
     }
 
     /**
-     * The first fatal error of the last start, as those behind it follow from it. Where no start is seen, the log may be one of
-     * several, and the last counts. Without a fatal one it is the last error of all.
+     * Describes the error that best explains a failure. That is the first fatal error after the last start, because later ones follow from
+     * it. If the lines show no start, they may span several processes, so the last fatal error counts. Without a fatal error, the last
+     * error counts.
      */
     static Optional<String> cause(List<String> lines) {
-        int start = lastStart(lines);
-        List<Failure> failures = failures(lines.subList(start, lines.size()));
+        int start = indexAfterLastStart(lines);
+        List<Failure> failures = parseFailures(lines.subList(start, lines.size()));
         List<Failure> fatal = failures.stream().filter(Failure::isFatal).toList();
-        List<Failure> from = fatal.isEmpty() ? failures : fatal;
-        if (from.isEmpty()) {
+        List<Failure> candidates = fatal.isEmpty() ? failures : fatal;
+        if (candidates.isEmpty()) {
             return Optional.empty();
         }
-        boolean first = start > 0 && !fatal.isEmpty();
-        return Optional.of(from.get(first ? 0 : from.size() - 1).describe());
+        boolean takesFirst = start > 0 && !fatal.isEmpty();
+        return Optional.of(candidates.get(takesFirst ? 0 : candidates.size() - 1).describe());
     }
 
     /** The last error of the node's current process whose message has a match of the pattern. */
-    public static Optional<String> lastError(BrokerLifecycle lifecycle, int nodeId, Pattern message) {
+    public static Optional<String> lastError(BrokerLifecycle lifecycle, int nodeId, Pattern messagePattern) {
         List<String> log = lifecycle.serverLog(nodeId).orElse(List.of());
-        List<String> journal = after(JOURNAL, log);
+        List<String> journal = linesWithPrefixRemoved(JOURNAL_PREFIX, log);
         List<String> lines = journal.isEmpty() ? log : journal;
-        return failures(lines.subList(lastStart(lines), lines.size())).stream()
-                .filter(failure -> message.matcher(failure.message()).find())
+        return parseFailures(lines.subList(indexAfterLastStart(lines), lines.size())).stream()
+                .filter(failure -> messagePattern.matcher(failure.message()).find())
                 .reduce((earlier, later) -> later)
                 .map(failure -> Secrets.hideAssigned(failure.describe()));
     }
 
-    private static int lastStart(List<String> lines) {
+    /** Returns 0 if the lines show no start. */
+    private static int indexAfterLastStart(List<String> lines) {
         for (int i = lines.size() - 1; i >= 0; i--) {
-            if (lines.get(i).contains(START)) {
+            if (lines.get(i).contains(START_MARKER)) {
                 return i + 1;
             }
         }
         return 0;
     }
 
-    private static List<Failure> failures(List<String> lines) {
+    private static List<Failure> parseFailures(List<String> lines) {
         List<Failure> failures = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
-            Optional<String> message = message(lines.get(i));
+            Optional<String> message = errorMessageOf(lines.get(i));
             if (message.isPresent()) {
                 boolean isFatal = lines.get(i).toLowerCase(Locale.ROOT).contains("fatal")
-                        || JVM.matcher(lines.get(i)).matches();
-                failures.add(failure(isFatal, message.get(), lines.subList(i + 1, lines.size())));
+                        || JVM_ERROR.matcher(lines.get(i)).matches();
+                failures.add(parseFailure(isFatal, message.get(), lines.subList(i + 1, lines.size())));
             }
         }
         return failures;
     }
 
-    private static Optional<String> message(String line) {
-        if (JVM.matcher(line).matches()) {
+    /** Returns the line's message without level and logger, if the line is an ERROR, a FATAL or an error of the JVM. */
+    private static Optional<String> errorMessageOf(String line) {
+        if (JVM_ERROR.matcher(line).matches()) {
             return Optional.of(line);
         }
-        Matcher level = LEVEL.matcher(line);
+        Matcher level = LOG_LEVEL.matcher(line);
         return level.find()
                         && level.group(1) != null
-                        && !EXCEPTION.matcher(line).matches()
-                ? Optional.of(LOGGER.matcher(line.substring(level.end()))
+                        && !EXCEPTION_LINE.matcher(line).matches()
+                ? Optional.of(LOGGER_NAME.matcher(line.substring(level.end()))
                         .replaceAll("")
                         .strip())
                 : Optional.empty();
     }
 
-    /** The exception begins right below its error, and its causes stand between the lines of its stack. */
-    private static Failure failure(boolean isFatal, String message, List<String> below) {
+    /**
+     * Collects an error's exceptions. The first must be right below the error; its causes follow between stack frames, up to the next log
+     * entry.
+     */
+    private static Failure parseFailure(boolean isFatal, String message, List<String> linesBelow) {
         List<String> exceptions = new ArrayList<>();
-        Optional<String> ofKafka = Optional.empty();
-        for (String line : below) {
-            Matcher exception = EXCEPTION.matcher(line);
+        Optional<String> deepestKafkaException = Optional.empty();
+        for (String line : linesBelow) {
+            Matcher exception = EXCEPTION_LINE.matcher(line);
             if (exception.matches()) {
                 String text = exception.group(2) + exception.group(3);
                 exceptions.add(text);
-                ofKafka = exception.group(1).contains("kafka.") ? Optional.of(text) : ofKafka;
-            } else if (exceptions.isEmpty() || LEVEL.matcher(line).find()) {
+                deepestKafkaException = exception.group(1).contains("kafka.") ? Optional.of(text) : deepestKafkaException;
+            } else if (exceptions.isEmpty() || LOG_LEVEL.matcher(line).find()) {
                 break;
             }
         }
-        return new Failure(isFatal, message, exceptions, ofKafka);
+        return new Failure(isFatal, message, exceptions, deepestKafkaException);
     }
 }

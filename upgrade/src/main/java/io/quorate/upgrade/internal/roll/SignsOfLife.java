@@ -18,67 +18,80 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Fresh evidence that the nodes which must carry on during a stop are alive. Kafka lists a dead broker as online and in sync until its
- * session expires, and a dead voter counts as caught up for seconds. Nodes that Kafka knows to be down are left to the gate.
+ * Checks that the <em>other</em> nodes, which must carry on during a stop, are alive right now. {@link PreStopCheck} calls it whenever the
+ * metadata allows a stop, including the last poll before it.
+ *
+ * <p>Without it, the run could stop a node beside one that has just died: Kafka lists a dead broker as online and in sync until its session
+ * expires, and a dead voter counts as caught up for seconds. Nodes that Kafka already knows to be down are left to the gate.
+ *
+ * @param context the run
+ * @param state the poll that allowed the stop
+ * @param toStop the nodes that are about to be stopped
  */
 record SignsOfLife(RunContext context, ClusterState state, Set<Integer> toStop) {
-    /** A broker that runs responds in milliseconds, so only a refusal takes this long. */
+    /** How long a probe of one broker may take. A running broker responds in milliseconds, so only a failing probe takes this long. */
     static final Duration PROBE = Duration.ofSeconds(5);
 
-    /** Voters fetch at least every 500 ms. */
-    private static final Duration FETCHES = Duration.ofMillis(1200);
+    /** The age up to which a voter's last fetch shows that it is alive. Voters fetch at least every 500 ms. */
+    private static final Duration MAX_FETCH_AGE = Duration.ofMillis(1200);
 
+    /** Probes the other nodes, and returns a reason against the stop for each silent one that matters; none if the stop may go ahead. */
     List<GateReason> missing() {
         if (context.plan().request().policy().level() == SafetyLevel.NONE) {
             return List.of();
         }
-        Set<Integer> brokers = new ConcurrentSkipListSet<>(state.onlineBrokers());
-        brokers.removeAll(toStop);
-        Set<Integer> voters = new ConcurrentSkipListSet<>(dedicatedVoters());
+        // Every node starts as silent, and its probe removes it from the set. The probes may run in parallel.
+        Set<Integer> silentBrokers = new ConcurrentSkipListSet<>(state.onlineBrokers());
+        silentBrokers.removeAll(toStop);
+        Set<Integer> silentVoters = new ConcurrentSkipListSet<>(remainingDedicatedVoters());
         List<Runnable> probes = new ArrayList<>();
-        brokers.forEach(node -> probes.add(() -> {
-            if (responds(node)) {
-                brokers.remove(node);
+        silentBrokers.forEach(node -> probes.add(() -> {
+            if (respondsOrAwaitsRepair(node)) {
+                silentBrokers.remove(node);
             }
         }));
-        voters.forEach(node -> probes.add(() -> {
+        silentVoters.forEach(node -> probes.add(() -> {
             if (hasJustFetched(node) && !context.status(node).isStopped()) {
-                voters.remove(node);
+                silentVoters.remove(node);
             }
         }));
         context.settings().runner().all(probes);
 
         List<GateReason> reasons = new ArrayList<>();
-        // Unlike the probes, this call waits out a failed login.
-        String login = brokers.stream()
+        // A broker may only seem silent because the login fails. Unlike the probes, this call waits out a failed login.
+        String loginNote = silentBrokers.stream()
                 .findFirst()
                 .flatMap(node -> context.gateway().loginFailure(node, PROBE))
                 .map(error -> " A login failed: " + error)
                 .orElse("");
-        brokers.forEach(
-                node -> reasons.add(silent(node, "is listed as online, but does not respond to this client." + login)));
-        if (!voters.isEmpty()
-                && !context.plan().gate().check(state, toStop, voters).isSafe()) {
-            voters.forEach(node ->
-                    reasons.add(silent(node, "is needed for the quorum, but has just stopped running or fetching.")));
+        silentBrokers.forEach(
+                node -> reasons.add(nodeDownReason(node, "is listed as online, but does not respond to this client." + loginNote)));
+        // Any silent broker forbids the stop. Silent voters forbid it only if the quorum cannot spare them.
+        if (!silentVoters.isEmpty()
+                && !context.plan().gate().check(state, toStop, silentVoters).isSafe()) {
+            silentVoters.forEach(node ->
+                    reasons.add(nodeDownReason(node, "is needed for the quorum, but has just stopped running or fetching.")));
         }
-        // Nodes that are down already are only started.
+        // If the nodes to stop are down already, their restart only starts them, which needs no other node.
         return reasons.isEmpty()
                         || toStop.stream().allMatch(node -> context.status(node).isStopped())
                 ? List.of()
                 : reasons;
     }
 
-    /** A broker whose listener this run has broken cannot respond until its own restart repairs it. */
-    private boolean responds(int nodeId) {
+    /**
+     * Whether the broker answers, or is excused because it is interrupted, has the run's update and is running. This run may have broken
+     * the listener of such a broker, which then cannot respond until its own restart repairs it.
+     */
+    private boolean respondsOrAwaitsRepair(int nodeId) {
         return context.gateway().answers(nodeId, PROBE)
                 || (context.journal().interrupted().contains(nodeId)
                         && context.journal().isUpdated(nodeId)
                         && context.status(nodeId).isRunning());
     }
 
-    /** Those that the gate counts on. */
-    private List<Integer> dedicatedVoters() {
+    /** The voters that the gate counts on and that are not probed as brokers: caught up, not about to stop, and not an online broker. */
+    private List<Integer> remainingDedicatedVoters() {
         return state.quorum().value().filter(quorum -> context.plan().era() == Era.KRAFT).stream()
                 .flatMap(quorum ->
                         quorum.voters().stream().filter(voter -> quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)))
@@ -87,25 +100,28 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> toStop) 
                 .toList();
     }
 
-    /** Both times come from the clock of the leader, which has just answered. */
+    /**
+     * Whether the voter is the quorum's leader, which has just answered, or has fetched within {@link #MAX_FETCH_AGE}. The leader's own
+     * last caught-up time serves as the present, so that both times come from the leader's clock.
+     */
     private boolean hasJustFetched(int nodeId) {
         MetadataQuorum quorum = state.quorum().value().orElseThrow();
         int leader = quorum.leadership().leaderId();
-        Optional<Instant> now =
+        Optional<Instant> leaderTime =
                 quorum.replica(leader).flatMap(replica -> replica.progress().lastCaughtUpAt());
         return nodeId == leader
                 || quorum.replica(nodeId)
                         .flatMap(replica -> replica.progress().lastFetchedAt())
                         .flatMap(
-                                fetch -> now.filter(time -> !fetch.plus(FETCHES).isBefore(time)))
+                                fetch -> leaderTime.filter(time -> !fetch.plus(MAX_FETCH_AGE).isBefore(time)))
                         .isPresent();
     }
 
-    private static GateReason silent(int nodeId, String saw) {
+    private static GateReason nodeDownReason(int nodeId, String observation) {
         return new GateReason(
                 GateReason.Kind.NODE_DOWN,
                 "node " + nodeId,
-                saw,
+                observation,
                 "Start it or restore the connection to it. If it is gone for good, remove it from the cluster.");
     }
 }

@@ -7,43 +7,48 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/** The time since nodes last made progress. Polls that could not see them are counted apart, because they prove no stall. */
+/**
+ * Measures how long restarted nodes have made no progress. {@link NodeReadiness} adds each poll, and compares the total with its timeout.
+ *
+ * <p>Blind polls, which could not read the cluster, have a total of their own, because they do not prove a stall. With a single total, an
+ * outage of the run's connection would count against a healthy node, and could have it reverted.
+ */
 final class StallTimer {
-    /** The most that one poll counts for, because the process may have been suspended during a longer one. */
-    private static final Duration LONGEST_POLL = Duration.ofMinutes(1);
+    /** The most that one poll counts for, because the run's own process may have been suspended during a longer one. */
+    private static final Duration MAX_TIME_PER_POLL = Duration.ofMinutes(1);
 
     private final Stopwatch sincePoll;
-    private Duration seen = Duration.ZERO;
-    private Duration blind = Duration.ZERO;
+    private Duration observedTime = Duration.ZERO;
+    private Duration blindTime = Duration.ZERO;
 
     StallTimer(Time time) {
         this.sincePoll = new Stopwatch(time);
     }
 
-    /** Counts a poll that saw the nodes, and returns the total of such polls. */
+    /** Adds the time since the previous poll to the total of the polls that could read the cluster, and returns that total. */
     Duration addSeen() {
-        seen = seen.plus(lap());
-        return seen;
+        observedTime = observedTime.plus(takeTimeSinceLastPoll());
+        return observedTime;
     }
 
-    /** Counts a poll that could not see the nodes, and returns the total of such polls. */
+    /** Adds the time since the previous poll to the total of the blind polls, and returns that total. */
     Duration addBlind() {
-        blind = blind.plus(lap());
-        return blind;
+        blindTime = blindTime.plus(takeTimeSinceLastPoll());
+        return blindTime;
     }
 
     Duration elapsed() {
-        return seen.plus(blind);
+        return observedTime.plus(blindTime);
     }
 
     void restart() {
-        seen = Duration.ZERO;
-        blind = Duration.ZERO;
+        observedTime = Duration.ZERO;
+        blindTime = Duration.ZERO;
         sincePoll.restart();
     }
 
-    private Duration lap() {
-        Duration lap = Collections.min(List.of(sincePoll.elapsed(), LONGEST_POLL));
+    private Duration takeTimeSinceLastPoll() {
+        Duration lap = Collections.min(List.of(sincePoll.elapsed(), MAX_TIME_PER_POLL));
         sincePoll.restart();
         return lap;
     }

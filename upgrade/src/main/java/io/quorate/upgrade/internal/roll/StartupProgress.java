@@ -13,63 +13,75 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * Tells a slow start from a stuck one. Log recovery and catch-up can take hours, and they end. A measure counts only when it is better
- * than ever before in this wait, so a replica that never gains on its leader does time out.
+ * Distinguishes a broker that starts slowly from one that is stuck. {@link NodeReadiness} asks ten times per {@code nodeTimeout} and before
+ * it gives up, and grants the whole timeout again if there is progress.
+ *
+ * <p>Without it, a healthy broker would time out during log recovery or catch-up, which can take hours. A measure of catch-up counts only
+ * when it is lower than ever before in this wait, so a replica that never gains on its leader does time out.
  */
 final class StartupProgress {
     /** {@code BrokerState} during log recovery with ZooKeeper. A KRaft broker usually recovers while it still reports STARTING. */
-    private static final double RECOVERY = 2;
+    private static final double BROKER_STATE_RECOVERY = 2;
 
     /** One for each log dir, since Kafka 3.3, and only while logs are loaded. */
-    private static final String REMAINING_LOGS = "kafka.log:type=LogManager,name=remainingLogsToRecover,*";
+    private static final String REMAINING_LOGS_MBEANS = "kafka.log:type=LogManager,name=remainingLogsToRecover,*";
 
-    private static final Pattern LOADING = Pattern.compile("Completed load of Log|Recovering unflushed segment");
+    private static final Pattern LOG_LOADING_LINE = Pattern.compile("Completed load of Log|Recovering unflushed segment");
 
     private final RunContext context;
-    private final Map<String, Long> lowest = new HashMap<>();
-    private final Map<Integer, String> lastLoaded = new HashMap<>();
-    private final Map<Integer, String> recovering = new HashMap<>();
+    private final Map<String, Long> lowestByMeasure = new HashMap<>();
+    private final Map<Integer, String> lastLoadingLineByNode = new HashMap<>();
+    private final Map<Integer, String> recoveringStartIdByNode = new HashMap<>();
 
     StartupProgress(RunContext context) {
         this.context = context;
     }
 
-    /** {@code state} is empty while a node does not respond. */
+    /**
+     * Measures every broker among the nodes, and returns whether any has advanced since the previous call. It measures catch-up if there is
+     * a {@code state}, and otherwise log recovery, during which a broker does not respond. Dedicated controllers are not measured.
+     */
     boolean hasAdvanced(List<NodeStep> steps, Optional<ClusterState> state) {
         boolean advanced = false;
         for (NodeStep step : steps) {
             if (step.role().isBroker()) {
-                advanced |= state.isPresent() ? catchesUp(step.nodeId(), state.get()) : recovers(step.nodeId());
+                advanced |= state.isPresent() ? pollCatchUp(step.nodeId(), state.get()) : pollLogRecovery(step.nodeId());
             }
         }
         return advanced;
     }
 
-    private boolean recovers(int nodeId) {
+    /**
+     * Whether the broker is recovering its logs, by any of three signs: its {@code BrokerState}, a metric of logs left to recover, or a new
+     * line about loading in its server log.
+     */
+    private boolean pollLogRecovery(int nodeId) {
         Optional<Double> brokerState = context.lifecycle()
                 .metric(nodeId, "kafka.server:type=KafkaServer,name=BrokerState", "Value")
                 .value();
-        if (brokerState.equals(Optional.of(RECOVERY))) {
+        if (brokerState.equals(Optional.of(BROKER_STATE_RECOVERY))) {
             return true;
         }
-        Optional<String> line = context.lifecycle().serverLog(nodeId).orElse(List.of()).stream()
-                .filter(text -> LOADING.matcher(text).find())
+        Optional<String> loadingLine = context.lifecycle().serverLog(nodeId).orElse(List.of()).stream()
+                .filter(text -> LOG_LOADING_LINE.matcher(text).find())
                 .reduce((earlier, later) -> later);
-        // A process that a supervisor restarts again and again loads its logs each time.
+        // The last two signs count only if the same process showed them before. A process that a supervisor restarts
+        // again and again loads its logs each time, which is no progress.
         String startId = context.lifecycle().status(nodeId).startId().orElse("") + " ";
-        if (hasLogsToRecover(nodeId) && startId.equals(recovering.put(nodeId, startId))) {
+        if (hasLogsToRecover(nodeId) && startId.equals(recoveringStartIdByNode.put(nodeId, startId))) {
             return true;
         }
-        String before = line.map(text -> lastLoaded.put(nodeId, startId + text)).orElse("");
-        return line.isPresent() && before.startsWith(startId) && !before.equals(startId + line.get());
+        String previousLine = loadingLine.map(text -> lastLoadingLineByNode.put(nodeId, startId + text)).orElse("");
+        return loadingLine.isPresent() && previousLine.startsWith(startId) && !previousLine.equals(startId + loadingLine.get());
     }
 
     private boolean hasLogsToRecover(int nodeId) {
-        return context.lifecycle().metrics(nodeId, REMAINING_LOGS, "Value").orElse(Map.of()).values().stream()
+        return context.lifecycle().metrics(nodeId, REMAINING_LOGS_MBEANS, "Value").orElse(Map.of()).values().stream()
                 .anyMatch(logs -> logs > 0);
     }
 
-    private boolean catchesUp(int nodeId, ClusterState state) {
+    /** Whether the broker's number of out-of-sync partitions, or the bytes by which it is behind, has reached a new low. */
+    private boolean pollCatchUp(int nodeId, ClusterState state) {
         if (!state.topics().isComplete()) {
             return false;
         }
@@ -80,15 +92,16 @@ final class StartupProgress {
                         topic.partition(index).replicas().contains(nodeId) && !topic.isInSync(index, nodeId) ? 1 : 0;
             }
         }
-        boolean fewerPartitions = isNewLow("partitions of " + nodeId, outOfSync);
+        boolean fewerPartitions = recordAndCheckNewLow("partitions of " + nodeId, outOfSync);
         OptionalLong bytes = context.gateway().bytesBehind(nodeId, state);
-        boolean fewerBytes = bytes.isPresent() && isNewLow("bytes of " + nodeId, bytes.getAsLong());
+        boolean fewerBytes = bytes.isPresent() && recordAndCheckNewLow("bytes of " + nodeId, bytes.getAsLong());
         return fewerPartitions || fewerBytes;
     }
 
-    private boolean isNewLow(String measure, long value) {
-        Long before = lowest.get(measure);
-        lowest.merge(measure, value, Math::min);
-        return before != null && value < before;
+    /** Records the value, and returns whether it is below all earlier values of that measure. The first value is no new low. */
+    private boolean recordAndCheckNewLow(String measure, long value) {
+        Long previousLow = lowestByMeasure.get(measure);
+        lowestByMeasure.merge(measure, value, Math::min);
+        return previousLow != null && value < previousLow;
     }
 }
