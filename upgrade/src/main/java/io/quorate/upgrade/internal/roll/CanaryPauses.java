@@ -21,61 +21,76 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The soak and the approval after the first node of each role. Both follow from the journal, so a resumed run skips neither, even if
- * its coordinator was built without them.
+ * Decides on the two pauses after the canary, the first node of each role in a roll: the {@link Soak}, and the wait for the operator's
+ * approval. They let a fault show while only one node has the change. {@link NodeRoller} asks for the soak before each wave, and waits for
+ * approvals before the first wave and after each one.
+ *
+ * <p>The requested pauses and the given approvals are in the journal, so a resumed run skips neither pause, even if its coordinator was
+ * built without them.
  */
 record CanaryPauses(RunContext context, Roll roll) {
     private static final String APPROVAL = "approval";
     private static final String SOAK = "soak";
 
+    /** Journals the pauses that this coordinator asks for, if they add to those that are recorded. A later call cannot shorten them. */
     void record() {
         Map<String, String> values = new TreeMap<>();
         if (needsApproval()) {
             values.put(APPROVAL, "needed");
         }
-        fixedSoak().ifPresent(soak -> values.put(SOAK, soak.toString()));
-        if (!values.equals(recorded())) {
+        requestedSoak().ifPresent(soak -> values.put(SOAK, soak.toString()));
+        if (!values.equals(recordedPauses())) {
             context.journal().intend(Action.PAUSES, roll.purpose().name(), values);
         }
     }
 
-    /** {@code before} is the state before the stop; a resumed restart has none. */
-    Soak soak(List<NodeStep> steps, Optional<ClusterState> before) {
+    /**
+     * Returns the soak for these nodes, which has a length of zero unless they are the canary. Call it before the stop.
+     * {@code stateBeforeStop} is empty for a resumed restart.
+     */
+    Soak soak(List<NodeStep> steps, Optional<ClusterState> stateBeforeStop) {
         NodeRole role = steps.get(0).role();
-        Optional<Duration> length = hasCanary(role) && restarted(role).isEmpty()
-                ? fixedSoak().or(() -> Soak.byRisk(roll, steps))
+        Optional<Duration> length = hasCanary(role) && restartedNodes(role).isEmpty()
+                ? requestedSoak().or(() -> Soak.byRisk(roll, steps))
                 : Optional.of(Duration.ZERO);
-        return new Soak(context, NodeSteps.ids(steps), length, before);
+        return new Soak(context, NodeSteps.ids(steps), length, stateBeforeStop);
     }
 
-    /** Whether the run may wait for the ISRs to show a fault: after its first broker, unless the user wants no soak. */
+    /**
+     * Whether the {@link FollowerCheck} may wait for the ISRs of an idle cluster to show a fault. It may only for the roll's first broker,
+     * and neither if the user asked for a soak of zero, nor in a roll that undoes a change.
+     */
     boolean mayAwaitIsrs() {
-        return restarted(NodeRole.BROKER).isEmpty()
-                && restarted(NodeRole.COMBINED).isEmpty()
-                && fixedSoak().filter(Duration::isZero).isEmpty()
+        return restartedNodes(NodeRole.BROKER).isEmpty()
+                && restartedNodes(NodeRole.COMBINED).isEmpty()
+                && requestedSoak().filter(Duration::isZero).isEmpty()
                 && !context.update().restores(roll);
     }
 
+    /** If approvals are required, waits for one for each role whose canary is done and not approved yet, and journals it. */
     void awaitApprovals() {
         if (!needsApproval()) {
             return;
         }
         for (NodeRole role : NodeRole.values()) {
-            String of = roll.purpose().name() + "/" + role;
+            String approvalKey = roll.purpose().name() + "/" + role;
             if (hasCanary(role)
-                    && !restarted(role).isEmpty()
-                    && !context.journal().isApproved(of)) {
+                    && !restartedNodes(role).isEmpty()
+                    && !context.journal().isApproved(approvalKey)) {
                 context.signals()
                         .awaitApproval(
                                 context.tracker(),
                                 "the first " + role.name().toLowerCase(Locale.ROOT) + " restart ("
-                                        + Text.named("node", restarted(role)) + ")");
-                context.journal().approved(of);
+                                        + Text.named("node", restartedNodes(role)) + ")");
+                context.journal().approved(approvalKey);
             }
         }
     }
 
-    /** A rollback may complete a forward restart to bring its node up, and does not wait to see that it works. */
+    /**
+     * A forward roll has no canary during a rollback: the rollback may finish a forward restart to bring its node up, but has no reason to
+     * wait and see whether the change works.
+     */
     private boolean hasCanary(NodeRole role) {
         boolean isBeingUndone =
                 context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK)) && !NodeUpdate.isRollback(roll);
@@ -83,7 +98,7 @@ record CanaryPauses(RunContext context, Roll roll) {
                 && roll.waves().stream().anyMatch(wave -> wave.role() == role && wave.kind() == Wave.Kind.CANARY);
     }
 
-    private List<Integer> restarted(NodeRole role) {
+    private List<Integer> restartedNodes(NodeRole role) {
         return roll.steps().stream()
                 .filter(step -> step.role() == role)
                 .map(NodeStep::nodeId)
@@ -95,17 +110,18 @@ record CanaryPauses(RunContext context, Roll roll) {
     }
 
     private boolean needsApproval() {
-        return context.settings().needsApproval() || recorded().containsKey(APPROVAL);
+        return context.settings().needsApproval() || recordedPauses().containsKey(APPROVAL);
     }
 
-    private Optional<Duration> fixedSoak() {
+    /** The longer of this coordinator's soak and the journaled one; empty if the user never set one. */
+    private Optional<Duration> requestedSoak() {
         return Stream.concat(
                         context.settings().canarySoak().stream(),
-                        Stream.ofNullable(recorded().get(SOAK)).map(Duration::parse))
+                        Stream.ofNullable(recordedPauses().get(SOAK)).map(Duration::parse))
                 .max(Duration::compareTo);
     }
 
-    private Map<String, String> recorded() {
+    private Map<String, String> recordedPauses() {
         Map<String, String> values = new TreeMap<>(
                 context.journal().intent(Action.PAUSES, roll.purpose().name()).orElse(Map.of()));
         values.keySet().retainAll(Set.of(APPROVAL, SOAK));

@@ -8,21 +8,28 @@ import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 
-/** How a roll ends at a node that has rejoined, and then failed a check. Its restart is not journaled as done. */
+/**
+ * The ways in which a roll ends at a node that has rejoined the cluster, and then failed a check. The check that failed chooses one, and
+ * throws what {@link #end} returns. In each case the restart is not recorded as done, so the next call does not skip the node.
+ */
 enum FailedRestart {
-    /** {@link NodeRevert} restores the node. */
+    /** {@link NodeRevert} gives the node its previous release and settings back, if that is safe. */
     REVERT,
     /** The node keeps running, and the next call restarts it. */
     RESTART_ON_NEXT_CALL,
-    /** The node keeps running, and the next call checks it again. */
+    /**
+     * The node keeps running, and the next call checks it again. It restarts the node only if {@link RestartHistory} finds that necessary.
+     */
     CHECK_AGAIN;
 
+    /** Returns the exception to throw. Unless the node is to be reverted, it first marks the node as failed with {@code summary}. */
     RuntimeException end(RunContext context, Roll roll, NodeStep step, String summary, List<String> reasons) {
         if (this == REVERT) {
             return new NodeFailedException(List.of(step), reasons);
         }
         context.tracker().failed(step.nodeId(), summary);
         if (this == RESTART_ON_NEXT_CALL) {
+            // A new stop intent names the running process, so the next call takes it for the one to stop.
             new NodeRestart(context, roll, step.nodeId()).intend();
         }
         return new RunStoppedException(Outcome.BLOCKED, reasons);

@@ -21,38 +21,53 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The evidence that the run's settings have cost the cluster its quorum. Only brokers that respond can show that there is none. */
+/**
+ * Decides whether the run's settings have cost the cluster its KRaft quorum, and which controllers are suspected. It changes nothing.
+ * {@link NodeRoller} asks before the first wave, and {@link NodeReadiness} while a node does not rejoin, so that the run does not wait in
+ * vain. {@link NodeRevert} asks before it stops controllers without the gate.
+ *
+ * <p>Such a stop would do harm in a cluster that the run merely cannot reach, or whose quorum is lost for another reason. So only brokers
+ * that respond can show that there is no quorum, the loss must last, and nothing else may explain it.
+ */
 record LostQuorum(RunContext context) {
     static final String REASON =
             "The brokers found no active controller after this run had changed the controllers' settings.";
 
-    /** Enough for a controller to start, and for an election. */
-    private static final Duration RETURN = Duration.ofSeconds(45);
+    /** Long enough for a controller to start, and for an election. */
+    private static final Duration QUORUM_RETURN_TIMEOUT = Duration.ofSeconds(45);
 
     private static final Pattern CONNECTION_KEY = Pattern.compile(
             "ssl\\.|sasl\\.|listener|security|controller\\.|authorizer|super\\.users|\\.acl\\.|principal|connection|socket\\.");
 
-    /** The controllers that have the run's settings, and can be restored. A combined node still serves clients, so its change must concern connections. */
+    /**
+     * The controllers that may have the run's new settings, have not been reverted, and can be. A combined node still serves clients
+     * without a quorum, so it is suspected only if its change concerns connections or security.
+     */
     List<NodeStep> suspects(Roll roll) {
         return roll.steps().stream()
                 .filter(step -> step.role().isController() && context.journal().isUpdated(step.nodeId()))
                 .filter(step -> Changes.keys(context.plan().change(step.nodeId())).stream()
                         .anyMatch(key -> !step.role().isBroker()
                                 || CONNECTION_KEY.matcher(key).find()))
-                .filter(step -> !isRestored(step.nodeId())
+                .filter(step -> !wasRestartedByUndoRoll(step.nodeId())
                         && context.update()
                                 .revertObstacle(context, step.nodeId())
                                 .isEmpty())
                 .toList();
     }
 
-    private boolean isRestored(int node) {
+    /** Does not ask whether the revert is recorded as done, because that happens only after the node has rejoined, which needs a quorum. */
+    private boolean wasRestartedByUndoRoll(int node) {
         String key = RunJournal.restartKey(Roll.Purpose.BACK.name(), node);
         return Stream.of(Action.STOP, Action.SWAP, Action.START)
                 .allMatch(action -> context.journal().isDone(action, key));
     }
 
-    /** Ends a roll that would wait in vain. A quorum of one or two is expected to be lost while a voter restarts. */
+    /**
+     * Ends a forward roll if the loss of the quorum is confirmed, and a suspected controller is not among the nodes that are
+     * {@code restarting}. {@link NodeRoller} then has the controllers reverted. A quorum of one or two is exempt, because it is expected to
+     * be lost while a voter restarts.
+     */
     void endIfLost(Roll roll, List<NodeStep> restarting) {
         if (NodeUpdate.isForward(roll)
                 && controllers().size() > 2
@@ -62,14 +77,19 @@ record LostQuorum(RunContext context) {
         }
     }
 
+    /** Waits up to {@link #QUORUM_RETURN_TIMEOUT} for an active controller. Returns true if none appears and nothing else explains that. */
     boolean persists() {
         return !context.poller()
-                        .timeout(RETURN)
+                        .timeout(QUORUM_RETURN_TIMEOUT)
                         .until("an active controller", this::isSeen, lost -> !lost)
                         .isMet()
                 && hasNoOtherCause();
     }
 
+    /**
+     * Polls once. The quorum appears lost if the brokers respond, and either report no leader or fail to describe the quorum. A denied
+     * request and a cluster that cannot be read at all are no evidence.
+     */
     boolean isSeen() {
         try {
             Observed<MetadataQuorum> quorum =
@@ -83,15 +103,18 @@ record LostQuorum(RunContext context) {
         }
     }
 
-    /** A controller that has died is the likelier cause. If a running broker is silent, we may be on the small side of a network partition. */
+    /**
+     * Returns false if a controller is not running, unless it is down in an interrupted restart: its death is the likelier cause. Also
+     * returns false if a broker is silent that is neither stopped nor interrupted: the run may be on the small side of a network partition.
+     */
     boolean hasNoOtherCause() {
-        Set<Integer> restarting = context.journal().interrupted();
+        Set<Integer> interruptedNodes = context.journal().interrupted();
         return controllers().stream()
                         .allMatch(node -> context.status(node).isRunning()
-                                || (restarting.contains(node)
+                                || (interruptedNodes.contains(node)
                                         && context.status(node).isStopped()))
                 && context.plan().brokerIds().stream()
-                        .allMatch(node -> restarting.contains(node)
+                        .allMatch(node -> interruptedNodes.contains(node)
                                 || context.gateway().answers(node, SignsOfLife.PROBE)
                                 || context.status(node).isStopped());
     }

@@ -4,7 +4,10 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.upgrade.plan.NodeStep;
 import java.util.List;
 
-/** Nodes that cannot work with what they were given. */
+/**
+ * Reports nodes that cannot work with their new release or settings. The restart and the checks after it throw this to ask for a revert:
+ * {@link NodeRoller} catches it and calls {@link NodeRevert}. A failure that calls for no revert is a {@code RunStoppedException}.
+ */
 final class NodeFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

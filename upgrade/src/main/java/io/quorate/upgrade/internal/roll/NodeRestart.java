@@ -28,8 +28,13 @@ import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Stops one node, updates it and starts it. Each step is journaled before and after, and can be repeated. Whatever fails after the stop,
- * the node is started again. Whether the stop is safe was decided before.
+ * Stops one node, updates it (installs the release and applies the settings), and starts it. {@link NodeRoller} calls it for each node of a
+ * wave, and {@link NodeRevert} calls it with the roll that undoes the change. The caller has decided that the stop is safe, and checks
+ * afterwards that the node rejoins.
+ *
+ * <p>The journal gets an intent before each of the actions {@code STOP}, {@code SWAP} (the update) and {@code START}, and a result after
+ * it. Each action can be repeated, so a run that was killed in between can be resumed. If the update or a write to the journal fails after
+ * the stop, the node is still started, because the run would otherwise end with the node down.
  */
 final class NodeRestart {
     private static final int STATUS_ATTEMPTS = 3;
@@ -38,27 +43,31 @@ final class NodeRestart {
     private final BrokerLifecycle lifecycle;
     private final Roll roll;
     private final int nodeId;
-    private final String key;
-    private final PostStopCheck postStop;
+    private final String restartKey;
+    private final PostStopCheck postStopCheck;
     private final HeldClaim claim;
-    private final HostWait host;
+    private final HostWait hostWait;
 
+    /** For a restart without a check after the stop and without a claim to verify, or only to record an intent or to start the node. */
     NodeRestart(RunContext context, Roll roll, int nodeId) {
         this(context, roll, nodeId, PostStopCheck.open(context), HeldClaim.none());
     }
 
-    NodeRestart(RunContext context, Roll roll, int nodeId, PostStopCheck postStop, HeldClaim claim) {
+    NodeRestart(RunContext context, Roll roll, int nodeId, PostStopCheck postStopCheck, HeldClaim claim) {
         this.claim = claim;
-        this.host = new HostWait(context, nodeId);
+        this.hostWait = new HostWait(context, nodeId);
         this.context = context;
-        this.postStop = postStop;
+        this.postStopCheck = postStopCheck;
         this.lifecycle = context.lifecycle();
         this.roll = roll;
         this.nodeId = nodeId;
-        this.key = RunJournal.restartKey(roll.purpose().name(), nodeId);
+        this.restartKey = RunJournal.restartKey(roll.purpose().name(), nodeId);
     }
 
-    /** Ends the run unless the node is known to be running or stopped: two processes on one log dir destroy it. */
+    /**
+     * Returns the node's status, and ends the run if it is still unknown after a few attempts. Starting a node that may be running is not
+     * an option, because two processes on one log dir destroy it.
+     */
     static NodeStatus knownStatus(RunContext context, int nodeId) {
         NodeStatus status = context.signals()
                 .poller((polls, elapsed) -> context.settings().polling().longest())
@@ -77,37 +86,45 @@ final class NodeRestart {
         return status;
     }
 
-    /** Records which process is going to be stopped. */
+    /**
+     * Saves what a revert would need, and journals the intent to stop the node's current process, which its start id identifies. From then
+     * on the node counts as interrupted, until its restart is recorded as done.
+     */
     void intend() {
         intend(Map.of());
     }
 
-    void intend(Map<String, String> marks) {
+    /** Like {@link #intend()}, and stores {@code extraValues} in the intent. */
+    void intend(Map<String, String> extraValues) {
         NodeStatus status = knownStatus(context, nodeId);
         context.update().prepare(context, nodeId, roll);
-        Map<String, String> values = new TreeMap<>(marks);
+        Map<String, String> values = new TreeMap<>(extraValues);
         values.put("startId", status.startId().orElse(""));
         if (status.isRunning() && new Denials(context, roll).isAdmittedBeforeNewSettings(nodeId)) {
             values.put(Denials.ADMITTED, "true");
         }
-        context.journal().intend(Action.STOP, key, values);
+        context.journal().intend(Action.STOP, restartKey, values);
     }
 
+    /** Restarts the node, whose stop intent must be in the journal. A node that is down already is only updated and started. */
     void perform() {
         try {
+            // A platform such as Kubernetes starts a new process as soon as the old one stops. The update must then be
+            // staged first, and there is no moment for the check after the stop.
             if (lifecycle.swapOrder() == SwapOrder.INSTALL_STOP_START) {
                 update();
                 stop();
-                context.journal().done(Action.STOP, key, Map.of());
+                context.journal().done(Action.STOP, restartKey, Map.of());
             } else {
                 stop();
-                whileStopped();
+                checkAndUpdateStoppedNode();
             }
             start();
         } catch (FencedException e) {
+            // Another coordinator has taken over, so this one must leave the node alone.
             throw e;
         } catch (LifecycleException e) {
-            throw failed(e);
+            throw reportLifecycleFailure(e);
         }
     }
 
@@ -116,14 +133,15 @@ final class NodeRestart {
         if (status.isStopped()) {
             return;
         }
+        // Name the process that the intent recorded, and not one that has been started since.
         String startId = context.journal()
-                .intent(Action.STOP, key)
+                .intent(Action.STOP, restartKey)
                 .map(values -> values.getOrDefault("startId", ""))
                 .filter(recorded -> !recorded.isEmpty())
                 .orElse(status.startId().orElse(""));
         RunClaims.require(claim);
         context.tracker().node(nodeId, NodeStage.STOPPING, "");
-        Optional<LifecycleException> failure = NodeStop.perform(context, nodeId, startId, this::mayStillStop);
+        Optional<LifecycleException> failure = NodeStop.perform(context, nodeId, startId, this::isStopStillSafe);
         if (failure.isPresent()) {
             context.tracker().failed(nodeId, "did not stop");
             throw new RunStoppedException(
@@ -134,13 +152,16 @@ final class NodeRestart {
         }
     }
 
-    /** The cluster may have changed during an outage. The node may be shutting down, so a refusal must not end the run yet. */
-    private boolean mayStillStop() {
+    /**
+     * Decides whether a stop may be sent again after an outage of the host, during which the cluster may have changed. A refusal returns
+     * false and does not end the run yet, because the first stop may have arrived and the node may be shutting down.
+     */
+    private boolean isStopStillSafe() {
         try {
             RunClaims.require(claim);
-            PreStopCheck.LastPoll last = new PreStopCheck(context, new RecentPolls(context)).check(Set.of(nodeId));
-            return last.verdict().isSafe()
-                    && !last.isRepair()
+            PreStopCheck.LastPoll lastPoll = new PreStopCheck(context, new RecentPolls(context)).check(Set.of(nodeId));
+            return lastPoll.verdict().isSafe()
+                    && !lastPoll.isRepair()
                     && new StorageCheck(context, nodeId)
                             .obstacle(StorageCheck.Basis.GATE)
                             .isEmpty();
@@ -149,54 +170,64 @@ final class NodeRestart {
         }
     }
 
-    /** A failed install or a full disk under the journal must not keep the node down. */
-    private void whileStopped() {
+    /**
+     * Does everything between the stop and the start. If an install fails or the journal's disk is full, it starts the node before it
+     * rethrows the error, so that the node does not stay down.
+     */
+    private void checkAndUpdateStoppedNode() {
         try {
-            context.journal().done(Action.STOP, key, Map.of());
+            context.journal().done(Action.STOP, restartKey, Map.of());
             startUnchangedIfUnsafe();
             requireStillStopped();
             update();
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException | JournalException | KafkaException e) {
-            startAfter(e);
+            startAfterError(e);
             throw e;
         }
     }
 
-    private void startAfter(RuntimeException failure) {
+    /** Starts the node without a journal entry, because the journal may be what failed. */
+    private void startAfterError(RuntimeException failure) {
         context.tracker().failed(nodeId, String.valueOf(failure.getMessage()));
-        host.start();
+        hostWait.start();
         context.tracker()
                 .warn("Node " + nodeId + " was started again after an error. Check that it rejoins the cluster.");
     }
 
-    /** What went offline with the node comes back soonest with the binaries that are known to work. */
+    /**
+     * Starts the node without its update and ends the run, if the {@link PostStopCheck} objects to the stop. Partitions or a quorum that
+     * went offline with the node return soonest with the release and settings that are known to work.
+     */
     private void startUnchangedIfUnsafe() {
-        Optional<PostStopCheck.Loss> lost = postStop.lost(nodeId);
-        if (lost.isEmpty()) {
+        Optional<PostStopCheck.Loss> loss = postStopCheck.lost(nodeId);
+        if (loss.isEmpty()) {
             return;
         }
-        context.journal().gate(key + "/exit", lost.get().cause());
+        context.journal().gate(restartKey + "/exit", loss.get().cause());
         start();
         context.tracker()
-                .failed(nodeId, "started again unchanged, because " + lost.get().cause());
+                .failed(nodeId, "started again unchanged, because " + loss.get().cause());
         throw new RunStoppedException(
                 Outcome.BLOCKED,
                 List.of(
                         Reasons.concat(
                                 "Node " + nodeId + " was started again unchanged, right after its stop, because ",
-                                lost.get().cause(),
+                                loss.get().cause(),
                                 "."),
                         "Its release and settings are the same as before. "
-                                + lost.get().remedy()));
+                                + loss.get().remedy()));
     }
 
-    /** A process that a supervisor has started meanwhile would not read the update, and would still count as restarted. */
+    /**
+     * Ends the run if a supervisor has started the node since its stop. That process would not read the update, and would still count as
+     * restarted. It does no harm in a restart that changes nothing.
+     */
     private void requireStillStopped() {
         boolean changesNothing = roll.purpose() == Roll.Purpose.RESTART
                 && context.plan().change(roll, nodeId).isEmpty();
-        if (!changesNothing && host.status().isRunning()) {
+        if (!changesNothing && hostWait.status().isRunning()) {
             context.tracker().failed(nodeId, "was started outside this run");
             throw new RunStoppedException(
                     Outcome.BLOCKED,
@@ -207,28 +238,33 @@ final class NodeRestart {
 
     private void update() {
         context.tracker().node(nodeId, NodeStage.SWAPPING, "");
-        // A resumed restart has not been through intend() with this plan.
+        // Prepare again, because a resumed restart has not been through recordStopIntent() with this plan.
         context.update().prepare(context, nodeId, roll);
-        context.journal().intend(Action.SWAP, key, Map.of());
+        context.journal().intend(Action.SWAP, restartKey, Map.of());
         new NextStartCheck(context, roll).keepRelease(nodeId);
         context.update().apply(context, nodeId, roll);
-        context.journal().done(Action.SWAP, key, Map.of());
+        context.journal().done(Action.SWAP, restartKey, Map.of());
     }
 
+    /** Starts the node, even if the intent cannot be journaled. {@link NodeReadiness} also calls this after a new process's first crash. */
     void start() {
         context.tracker().node(nodeId, NodeStage.STARTING, "");
         try {
-            context.journal().intend(Action.START, key, Map.of());
+            context.journal().intend(Action.START, restartKey, Map.of());
         } catch (JournalException e) {
-            startAfter(e);
+            startAfterError(e);
             throw e;
         }
-        host.start();
-        context.journal().done(Action.START, key, Map.of());
+        hostWait.start();
+        context.journal().done(Action.START, restartKey, Map.of());
     }
 
-    /** Some lifecycles notice that the new process exits at once. That is the same failure as a later crash. */
-    private RuntimeException failed(LifecycleException e) {
+    /**
+     * Marks the node as failed, and returns the exception to throw. A node that is down with its update complete gets a
+     * {@link NodeFailedException}, and so a revert: some lifecycles notice that the new process exits at once, which is the same failure as
+     * a later crash. Any other error blocks the run without a revert.
+     */
+    private RuntimeException reportLifecycleFailure(LifecycleException e) {
         NodeStatus status = lifecycle.status(nodeId);
         context.tracker().failed(nodeId, status.describe());
         List<String> reasons = new ArrayList<>();
@@ -236,7 +272,7 @@ final class NodeRestart {
         reasons.add("Status of " + status.describe() + ".");
         if (status.isStopped()) {
             reasons.add(ServerLog.explain(lifecycle, nodeId));
-            if (context.journal().isDone(Action.SWAP, key)) {
+            if (context.journal().isDone(Action.SWAP, restartKey)) {
                 return new NodeFailedException(
                         roll.steps().stream()
                                 .filter(step -> step.nodeId() == nodeId)

@@ -13,45 +13,56 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** A controlled shutdown. It continues after its timeout, so the run waits for it: a run that ended would leave the node down. */
+/**
+ * Asks the lifecycle for the controlled shutdown of one node, and waits until its process has exited. {@link NodeRestart} calls it for
+ * every stop, and the migration to stop its controllers.
+ *
+ * <p>A shutdown continues after the lifecycle's call has failed or timed out. So this class goes on waiting for the exit: a run that ended
+ * at once would leave the node down when the shutdown completes.
+ */
 public final class NodeStop {
-    /** A stop command that failed early may still have reached the node. */
-    private static final Duration AFTER_FAILED_STOP = Duration.ofSeconds(10);
+    /** A stop command that failed before its timeout may still have reached the node. */
+    private static final Duration EXIT_WAIT_AFTER_EARLY_FAILURE = Duration.ofSeconds(10);
 
     private NodeStop() {}
 
-    /** Returns the lifecycle's error if the process has still not ended. */
+    /** Stops the process with this start id. Returns empty once it has exited, or the lifecycle's error if it has still not exited. */
     public static Optional<LifecycleException> perform(RunContext context, int nodeId, String startId) {
         return perform(context, nodeId, startId, () -> false);
     }
 
-    /** A stop that may not have reached the host is repeated once, if the same process still runs and {@code mayRepeat} agrees. */
+    /**
+     * Like the public method, but a stop that may not have reached the host is repeated once, if the same process still runs and
+     * {@code mayRepeat} agrees.
+     */
     static Optional<LifecycleException> perform(
             RunContext context, int nodeId, String startId, BooleanSupplier mayRepeat) {
-        Duration timeout = context.settings().stopTimeout();
-        Stopwatch waited = new Stopwatch(context.time());
+        Duration stopTimeout = context.settings().stopTimeout();
+        Stopwatch sinceStopRequest = new Stopwatch(context.time());
         try {
             context.lifecycle()
-                    .stop(context.journal().fence(), nodeId, new StopRequest(startId, StopMode.CONTROLLED, timeout));
+                    .stop(context.journal().fence(), nodeId, new StopRequest(startId, StopMode.CONTROLLED, stopTimeout));
             return Optional.empty();
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
             context.tracker().warn("The stop of node " + nodeId + " was not confirmed in time: " + e.getMessage());
-            HostWait host = new HostWait(context, nodeId);
+            HostWait hostWait = new HostWait(context, nodeId);
             BooleanSupplier hasExited = () -> {
-                NodeStatus now = host.status("may have been left stopped");
-                return now.isStopped() || (now.isRunning() && !now.startId().equals(Optional.of(startId)));
+                NodeStatus status = hostWait.status("may have been left stopped");
+                // A process with another start id shows that the old one has exited.
+                return status.isStopped() || (status.isRunning() && !status.startId().equals(Optional.of(startId)));
             };
-            boolean isOutage = host.isOutage(e);
+            boolean isOutage = hostWait.isOutage(e);
             if (isOutage && !hasExited.getAsBoolean() && mayRepeat.getAsBoolean()) {
                 return perform(context, nodeId, startId);
             }
+            // After an outage or a timeout a slow shutdown may be under way, so it gets the long wait.
             boolean exited = context.poller()
                     .timeout(
-                            isOutage || waited.hasLasted(timeout)
+                            isOutage || sinceStopRequest.hasLasted(stopTimeout)
                                     ? context.settings().nodeTimeout()
-                                    : AFTER_FAILED_STOP)
+                                    : EXIT_WAIT_AFTER_EARLY_FAILURE)
                     .until("the exit of a node", hasExited::getAsBoolean, gone -> gone)
                     .isMet();
             return exited ? Optional.empty() : Optional.of(e);

@@ -15,31 +15,40 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** Gives nodes that are back the partitions that they lead when everything is well. Only an authorization error ends the run. */
+/**
+ * Makes restarted brokers lead the partitions again whose preferred leader they are. {@link NodeRoller} calls it once the nodes of a wave
+ * have rejoined and their settings were checked. Without it, their load would stay on the other brokers until Kafka rebalances, and the
+ * {@link FollowerCheck} and the {@link Soak} could not observe them as leaders.
+ *
+ * <p>An election that fails or times out only causes a warning. A denied request ends the run.
+ */
 final class PreferredLeaderElection {
-    /** Of a hundred partitions of which a node is the preferred leader, so many may be led by others. */
-    private static final int FEW = 5;
+    /** The wait ends when other brokers lead at most this share of the nodes' preferred partitions. */
+    private static final int MAX_PERCENT_LED_ELSEWHERE = 5;
 
-    private static final int SHOWN = 5;
+    private static final int MAX_ERRORS_SHOWN = 5;
 
     private final RunContext context;
-    private final RecentPolls polls;
+    private final RecentPolls recentPolls;
 
-    PreferredLeaderElection(RunContext context, RecentPolls polls) {
+    PreferredLeaderElection(RunContext context, RecentPolls recentPolls) {
         this.context = context;
-        this.polls = polls;
+        this.recentPolls = recentPolls;
     }
 
-    /** Begins with the poll that showed the nodes to be back, and returns the partitions that they lead in the end. */
-    Set<TopicPartition> await(Set<Integer> nodes, ClusterState back) {
-        Election election = new Election(nodes, back);
+    /**
+     * Requests elections until the nodes lead nearly all of their preferred partitions, or until the timeout. Returns the preferred
+     * partitions that they lead in the end. {@code stateAfterRejoin} serves as the first poll.
+     */
+    Set<TopicPartition> await(Set<Integer> nodes, ClusterState stateAfterRejoin) {
+        Election election = new Election(nodes, stateAfterRejoin);
         if (!context.poller()
                 .timeout(context.settings().leadersTimeout())
-                .until("preferred leaders", election::poll, over -> over)
+                .until("preferred leaders", election::pollAndElect, over -> over)
                 .isMet()) {
             context.tracker()
                     .warn("Preferred leadership was not restored on " + Text.named("node", nodes) + " for "
-                            + election.preferred.away().size() + " of "
+                            + election.preferred.ledElsewhere().size() + " of "
                             + Text.count(election.preferred.count(), "partition") + "."
                             + (election.problems.isEmpty()
                                     ? ""
@@ -48,34 +57,34 @@ final class PreferredLeaderElection {
                                                     election.problems.stream()
                                                             .map(Gap::describe)
                                                             .toList(),
-                                                    SHOWN)));
+                                                    MAX_ERRORS_SHOWN)));
         }
         return election.preferred.led();
     }
 
-    /** The attempts for one wave. An election is repeated only after a new read. */
+    /** The attempts for one wave. An election is repeated only after a new read has shown that it is still needed. */
     private final class Election {
         private final Set<Integer> nodes;
         private Preferred preferred;
         private List<Gap> problems = List.of();
-        private boolean wasSent;
+        private boolean wasElectionRequested;
 
-        Election(Set<Integer> nodes, ClusterState back) {
+        Election(Set<Integer> nodes, ClusterState stateAfterRejoin) {
             this.nodes = nodes;
-            this.preferred = Preferred.of(nodes, back);
+            this.preferred = Preferred.of(nodes, stateAfterRejoin);
         }
 
-        /** Returns whether the wait is over. */
-        boolean poll() {
-            if (wasSent && !read()) {
+        /** Requests an election if one is still needed. Returns true if the wait is over: none is needed, or the cluster supports none. */
+        boolean pollAndElect() {
+            if (wasElectionRequested && !tryRefreshLeaders()) {
                 return false;
             }
             if (preferred.isMostlyLed()) {
                 return true;
             }
-            wasSent = true;
+            wasElectionRequested = true;
             problems = AdminErrors.gaps(
-                    context.gateway().electPreferredLeaders(preferred.away()),
+                    context.gateway().electPreferredLeaders(preferred.ledElsewhere()),
                     partition -> "leader election of " + partition);
             RunStoppedException.ifDenied(problems);
             if (problems.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
@@ -87,9 +96,10 @@ final class PreferredLeaderElection {
             return false;
         }
 
-        private boolean read() {
+        /** Reads the leaders again. Returns false, and keeps the earlier ones, if some topics could not be read. */
+        private boolean tryRefreshLeaders() {
             try {
-                ClusterState state = polls.observe();
+                ClusterState state = recentPolls.observe();
                 problems = state.topics().gaps().stream()
                         .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                         .toList();
@@ -104,31 +114,31 @@ final class PreferredLeaderElection {
         }
     }
 
-    /** The partitions whose preferred leader is one of the nodes, and in sync. */
-    private record Preferred(Set<TopicPartition> led, Set<TopicPartition> away) {
+    /** The partitions whose preferred leader is one of the nodes and is in sync, split by whether it leads them. */
+    private record Preferred(Set<TopicPartition> led, Set<TopicPartition> ledElsewhere) {
         static Preferred of(Set<Integer> nodes, ClusterState state) {
             Set<TopicPartition> led = new HashSet<>();
-            Set<TopicPartition> away = new HashSet<>();
+            Set<TopicPartition> ledElsewhere = new HashSet<>();
             for (Topic topic : state.topics().orElse(Map.of()).values()) {
                 for (int index = 0; index < topic.partitionCount(); index++) {
                     if (topic.replicationFactor(index) == 0) {
                         continue; // the cluster does not report replicas
                     }
-                    int first = topic.replica(index, 0);
-                    if (nodes.contains(first) && topic.isInSync(index, first)) {
-                        (topic.leader(index) == first ? led : away).add(topic.topicPartition(index));
+                    int preferredLeader = topic.replica(index, 0);
+                    if (nodes.contains(preferredLeader) && topic.isInSync(index, preferredLeader)) {
+                        (topic.leader(index) == preferredLeader ? led : ledElsewhere).add(topic.topicPartition(index));
                     }
                 }
             }
-            return new Preferred(led, away);
+            return new Preferred(led, ledElsewhere);
         }
 
         int count() {
-            return led.size() + away.size();
+            return led.size() + ledElsewhere.size();
         }
 
         boolean isMostlyLed() {
-            return away.size() * 100 <= count() * FEW;
+            return ledElsewhere.size() * 100 <= count() * MAX_PERCENT_LED_ELSEWHERE;
         }
     }
 }

@@ -16,23 +16,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** How far earlier coordinators got with a roll. What the lifecycle and the nodes report wins over the journal. */
+/**
+ * Works out how far earlier calls got with a roll: which restarts are done, which must be finished, and which must begin again.
+ * {@link NodeRoller} asks before its first wave. Without it, a resumed run could leave a node down, or skip the checks of a node that it
+ * had started.
+ *
+ * <p>What the lifecycle and the nodes report overrides the journal, because a run can be killed between an action and its result, and a
+ * node can change after its restart.
+ */
 record RestartHistory(RunContext context, Roll roll) {
-    /** Nodes that are down, and nodes that run their new process but were not seen in sync. */
+    /** The restarts to finish: nodes that are down, and nodes that run their updated process but have not passed the checks after it. */
     record Interrupted(List<NodeStep> stopped, List<NodeStep> started) {}
 
-    /** Nodes whose restart was interrupted go first: while one of them is not back, no other node can be stopped. */
+    /**
+     * Returns the roll with the waves of interrupted nodes first, because no other node can be stopped while one of them is not back. Only
+     * the rolls of an upgrade's release, of a restart and of their rollback are reordered.
+     */
     Roll interruptedFirst() {
         Set<Integer> interrupted = context.journal().interrupted();
         if (PendingEdits.areFoundIn(context.plan().preflight())) {
-            // The refusal to stop one node must not keep another down.
+            // A pending edit may forbid the stop of a running node. That must not keep another node down, so nodes
+            // that are down go first too.
             NodeSteps.ids(roll.steps()).stream()
                     .filter(node -> context.status(node).isStopped())
                     .forEach(interrupted::add);
         }
-        boolean hasOwnOrder = !Set.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART, Roll.Purpose.BACK)
+        boolean keepsPlannedOrder = !Set.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART, Roll.Purpose.BACK)
                 .contains(roll.purpose());
-        return hasOwnOrder
+        return keepsPlannedOrder
                 ? roll
                 : new Roll(
                         roll.purpose(),
@@ -43,57 +54,70 @@ record RestartHistory(RunContext context, Roll roll) {
                                 .toList());
     }
 
+    /** Whether the restart is recorded as done, and the node has not lost the roll's release or settings since. */
     boolean isDone(NodeStep step) {
-        return context.journal().isDone(Action.TURN, key(step))
-                && runsAsWanted(context.lifecycle().status(step.nodeId()));
+        return context.journal().isDone(Action.TURN, restartKey(step))
+                && matchesRoll(context.lifecycle().status(step.nodeId()));
     }
 
-    /** A node that was never stopped, or was started unchanged, is not among them: its restart begins again with the pre-stop check. */
-    Interrupted interrupted(Set<Integer> done) {
+    /**
+     * Finds the interrupted restarts that can be finished without another stop. A node that was never stopped, or was started unchanged, is
+     * not among them: its restart begins again at the gate.
+     */
+    Interrupted interrupted(Set<Integer> doneNodes) {
         List<NodeStep> stopped = new ArrayList<>();
         List<NodeStep> started = new ArrayList<>();
         for (NodeStep step : roll.steps()) {
-            boolean isBegun = context.journal().isIntended(Action.STOP, key(step))
+            // A rollback also takes over the nodes whose restart was interrupted in the forward roll.
+            boolean isBegun = context.journal().isIntended(Action.STOP, restartKey(step))
                     || (roll.purpose() == Roll.Purpose.BACK
                             && context.journal().interrupted().contains(step.nodeId()));
-            if (done.contains(step.nodeId()) || !isBegun) {
+            if (doneNodes.contains(step.nodeId()) || !isBegun) {
                 continue;
             }
             NodeStatus status = NodeRestart.knownStatus(context, step.nodeId());
             if (status.isStopped()) {
                 stopped.add(step);
-            } else if (isStartedSince(step, status)) {
+            } else if (runsUpdatedProcess(step, status)) {
                 started.add(step);
             }
         }
         return new Interrupted(stopped, started);
     }
 
-    private boolean isStartedSince(NodeStep step, NodeStatus status) {
-        Optional<String> stopped =
-                context.journal().intent(Action.STOP, key(step)).map(values -> values.getOrDefault("startId", ""));
-        return (!status.startId().equals(stopped) || hasHealed(step))
-                && context.journal().isDone(Action.SWAP, key(step))
-                && runsAsWanted(status);
+    /**
+     * Whether only the checks remain for a running node: its update is complete and in effect, and the process that the stop intent named
+     * has been replaced, or no longer needs to be.
+     */
+    private boolean runsUpdatedProcess(NodeStep step, NodeStatus status) {
+        Optional<String> startIdToStop =
+                context.journal().intent(Action.STOP, restartKey(step)).map(values -> values.getOrDefault("startId", ""));
+        return (!status.startId().equals(startIdToStop) || haveLostFollowersReturned(step))
+                && context.journal().isDone(Action.SWAP, restartKey(step))
+                && matchesRoll(status);
     }
 
-    private boolean hasHealed(NodeStep step) {
+    /** Whether the {@link FollowerCheck} asked for another restart only in case the followers stay away, and they have returned. */
+    private boolean haveLostFollowersReturned(NodeStep step) {
         return context.journal()
-                        .intent(Action.STOP, key(step))
+                        .intent(Action.STOP, restartKey(step))
                         .orElse(Map.of())
                         .containsKey(LostFollowers.IF_STILL_LOST)
                 && new LostFollowers(context, step.nodeId()).haveReturned();
     }
 
-    private boolean runsAsWanted(NodeStatus status) {
-        return runsWantedRelease(status)
+    private boolean matchesRoll(NodeStatus status) {
+        return hasReleaseOfRoll(status)
                 && (!status.isRunning()
                         || context.update()
                                 .differences(context, status.nodeId(), roll)
                                 .isEmpty());
     }
 
-    private boolean runsWantedRelease(NodeStatus status) {
+    /**
+     * Asks the lifecycle first, and else the node, which reveals only its release line. A release that neither reports counts as a match.
+     */
+    private boolean hasReleaseOfRoll(NodeStatus status) {
         if (roll.version().isEmpty()) {
             return true;
         }
@@ -106,7 +130,7 @@ record RestartHistory(RunContext context, Roll roll) {
                         .allMatch(roll.version().get().line()::equals);
     }
 
-    private String key(NodeStep step) {
+    private String restartKey(NodeStep step) {
         return RunJournal.restartKey(roll.purpose().name(), step.nodeId());
     }
 }

@@ -14,91 +14,106 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Whether failed nodes that still run may be stopped to restore them. The gate decides, as for every stop. If the nodes keep the run's
- * client out and the cluster cannot be read without them, it is enough that the lifecycle reports every other node as running. In each case
- * they must also pass the {@link StorageCheck}.
+ * Decides whether failed nodes that still run may be stopped in order to revert them. {@link NodeRevert} asks before each revert, except
+ * while the quorum is lost. A failed node may still hold replicas or a vote that the cluster cannot spare, so an unchecked revert could
+ * cause an outage.
+ *
+ * <p>Normally the gate decides, as for every stop. The exception is a <em>blind</em> stop: if the nodes lock the run's client out, and the
+ * cluster cannot be read without them, it is enough that the lifecycle reports every other node as running. In both cases the nodes must
+ * also pass the {@link StorageCheck}. An instance serves one decision.
  */
 final class RevertCheck {
     /** How long the other brokers get to describe the cluster. */
-    private static final Duration UNREADABLE = Duration.ofSeconds(20);
+    private static final Duration WAIT_BEFORE_BLIND_STOP = Duration.ofSeconds(20);
 
     private final RunContext context;
     private final Set<Integer> nodes;
-    private final PreStopCheck preStop;
+    private final PreStopCheck preStopCheck;
     private final Stopwatch waited;
-    private boolean wasRead;
-    private boolean isRepair;
-    private boolean isBlind;
 
-    /** The run's own login fails, and is not waited for any longer. That is no reason for a blind stop. */
-    private boolean lacksLogin;
+    /** Whether any poll has read all that the gate needs. That rules out a blind stop. */
+    private boolean wasClusterRead;
+
+    /** Whether the latest poll counted followers that cannot reach a node as in sync; see {@link LostFollowers}. */
+    private boolean isFollowerRepair;
+
+    private boolean isBlindStop;
+
+    /** Whether the run's own login fails, through no fault of the nodes. That ends the wait, and is no reason for a blind stop. */
+    private boolean isOwnLoginFailing;
 
     RevertCheck(RunContext context, Set<Integer> nodes) {
         this.context = context;
         this.nodes = nodes;
-        this.preStop = new PreStopCheck(context, new RecentPolls(context));
+        this.preStopCheck = new PreStopCheck(context, new RecentPolls(context));
         this.waited = new Stopwatch(context.time());
     }
 
-    /** Waits for at most the gate's timeout, and returns why they may not. {@code bypass} is the basis of a stop that the gate cannot judge. */
-    Optional<String> obstacle(Basis bypass) {
+    /**
+     * Waits until the nodes may be stopped, for at most the gate's timeout. Returns empty if they may, or else the reason.
+     * {@code basisWithoutGate} is what the {@link StorageCheck} is told if the gate has not allowed the stop by the real ISRs.
+     */
+    Optional<String> obstacle(Basis basisWithoutGate) {
         if (nodes.stream().allMatch(node -> context.status(node).isStopped())) {
             return Optional.empty();
         } else if (context.plan().nodeIds().size() == 1) {
-            return storage(bypass);
+            // A cluster's only node has no other node to wait for.
+            return storageObstacle(basisWithoutGate);
         }
         Optional<String> obstacle = context.poller()
                 .until(
                         "a safe stop of failed nodes",
-                        this::poll,
+                        this::pollForObstacle,
                         found -> found.isEmpty()
                                 || waited.hasLasted(context.settings().gateTimeout())
                                 || context.signals().isAborted()
-                                || lacksLogin)
+                                || isOwnLoginFailing)
                 .last()
                 .map(why -> "Could not restore " + Text.named("node", nodes) + ", because a stop is not safe: " + why)
-                .or(() -> storage(isRepair || isBlind ? bypass : Basis.GATE));
-        waitingFor("");
-        if (obstacle.isEmpty() && isBlind) {
+                .or(() -> storageObstacle(isFollowerRepair || isBlindStop ? basisWithoutGate : Basis.GATE));
+        reportWaitingFor("");
+        if (obstacle.isEmpty() && isBlindStop) {
             context.tracker()
                     .warn(
                             "The cluster could not be read, so " + Text.named("node", nodes)
                                     + " will be stopped and restored without a check of the ISRs. Every other node is running.");
-        } else if (obstacle.isEmpty() && isRepair) {
+        } else if (obstacle.isEmpty() && isFollowerRepair) {
             LostFollowers.warnOfRepair(context, nodes);
         }
         return obstacle;
     }
 
-    private Optional<String> storage(Basis basis) {
+    private Optional<String> storageObstacle(Basis basis) {
         return nodes.stream()
                 .flatMap(node -> new StorageCheck(context, node).obstacle(basis).stream())
                 .findFirst();
     }
 
-    private Optional<String> poll() {
-        PreStopCheck.LastPoll last = preStop.check(nodes);
-        isRepair = last.isRepair();
-        List<GateReason> reasons = last.verdict().reasons();
-        wasRead |= reasons.stream().noneMatch(reason -> reason.kind() == GateReason.Kind.NOT_OBSERVED);
-        lacksLogin = reasons.stream().map(GateReason::saw).anyMatch(Reasons::isOfFailedLogin)
+    /** Returns the gate's first objection. Returns empty if it has none, or if the conditions for a blind stop are met. */
+    private Optional<String> pollForObstacle() {
+        PreStopCheck.LastPoll lastPoll = preStopCheck.check(nodes);
+        isFollowerRepair = lastPoll.isRepair();
+        List<GateReason> reasons = lastPoll.verdict().reasons();
+        wasClusterRead |= reasons.stream().noneMatch(reason -> reason.kind() == GateReason.Kind.NOT_OBSERVED);
+        isOwnLoginFailing = reasons.stream().map(GateReason::saw).anyMatch(Reasons::isOfFailedLogin)
                 && new RunLogins(context).isOwnFailure();
-        boolean isOverdue = waited.hasLasted(UNREADABLE)
+        boolean isOverdue = waited.hasLasted(WAIT_BEFORE_BLIND_STOP)
                 || waited.hasLasted(context.settings().gateTimeout());
-        if (!wasRead && isOverdue && areUnreachable() && othersRun() && !lacksLogin) {
-            isBlind = true;
+        if (!wasClusterRead && isOverdue && areAllUnreachableBrokers() && areOtherNodesRunning() && !isOwnLoginFailing) {
+            isBlindStop = true;
             return Optional.empty();
         }
-        Optional<String> first = reasons.stream().findFirst().map(GateReason::describe);
-        first.ifPresent(why -> waitingFor("a safe stop of " + Text.named("node", nodes) + ": " + why));
-        return first;
+        Optional<String> firstReason = reasons.stream().findFirst().map(GateReason::describe);
+        firstReason.ifPresent(why -> reportWaitingFor("a safe stop of " + Text.named("node", nodes) + ": " + why));
+        return firstReason;
     }
 
-    private void waitingFor(String what) {
+    private void reportWaitingFor(String what) {
         context.tracker().control(context.tracker().progress().control(), what);
     }
 
-    private boolean areUnreachable() {
+    /** Whether each of the nodes is a broker that does not answer the run's client, or denies it. */
+    private boolean areAllUnreachableBrokers() {
         return nodes.stream()
                 .allMatch(node -> context.plan().brokerIds().contains(node)
                         && (!context.gateway().answers(node, SignsOfLife.PROBE)
@@ -107,7 +122,7 @@ final class RevertCheck {
                                         .isPresent()));
     }
 
-    private boolean othersRun() {
+    private boolean areOtherNodesRunning() {
         return context.plan().nodeIds().stream()
                 .allMatch(node -> nodes.contains(node) || context.status(node).isRunning());
     }

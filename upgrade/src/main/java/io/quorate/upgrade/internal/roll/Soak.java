@@ -23,59 +23,69 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Lets the first node of a role work before the others follow, for as long as the risk of the roll asks:
+ * Lets the canary, the first node of a role, work for a while before the other nodes follow, so that a fault that shows only under traffic
+ * affects one node. {@link CanaryPauses} creates it before the stop. {@link NodeRoller} calls {@link #await} once the node leads its
+ * partitions again. If the node's process exits meanwhile, the {@link ProcessWatch} has it reverted. A soak that only runs out of time does
+ * not end the run.
+ *
+ * <p>Unless the user has set a length, the risk of the roll decides:
  *
  * <ul>
- *   <li>A restart or a patch release changes no protocol. The {@link FollowerCheck} is enough.
- *   <li>With another release line, clients and the other brokers have to get along with the node. That is proven when the high
- *       watermark of a partition that it leads advances: a producer has written to it, and every follower in the ISR has fetched from it.
- *       If nobody writes to its partitions, waiting would show nothing.
+ *   <li>A restart or a patch release changes no protocol, and gets no soak. The {@link FollowerCheck} is enough.
+ *   <li>With another release line, clients and the other brokers must be compatible with the node. That is proven when the high watermark
+ *       of a partition that it leads advances: a producer has written to it, and every follower in the ISR has fetched from it. The soak
+ *       ends then, or after a minute. If nobody writes to the node's partitions it is skipped, because waiting would show nothing.
  *   <li>A new protocol between brokers, or a step between ZooKeeper and KRaft, is hard or impossible to undo, and gets the full minute.
  * </ul>
  */
 public final class Soak {
     /** Twice {@code replica.lag.time.max.ms}: followers that cannot fetch have left the ISR by then, and the gate sees it. */
-    private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final Duration DEFAULT_LENGTH = Duration.ofMinutes(1);
 
     private final RunContext context;
     private final Set<Integer> nodes;
-    private final Duration fixed;
-    private final boolean isResumed;
-    private final Optional<Map<TopicPartition, Long>> before;
+    private final Duration maxLength;
+    private final boolean isResumedWithoutWatermarks;
+
+    /** Empty if the soak has a fixed length, if the restart is resumed, or if the high watermarks could not be read. */
+    private final Optional<Map<TopicPartition, Long>> watermarksBeforeStop;
 
     /**
-     * Create it before the stop: what is written while the node is down shows which partitions are in use. Without a {@code length} it
-     * lasts until records have passed through the node.
+     * Create it before the stop, because what is written while the node is down shows which partitions are in use. Without a
+     * {@code fixedLength}, it reads the high watermarks, and the soak lasts until records have passed through the node.
      */
-    Soak(RunContext context, Set<Integer> nodes, Optional<Duration> length, Optional<ClusterState> state) {
+    Soak(RunContext context, Set<Integer> nodes, Optional<Duration> fixedLength, Optional<ClusterState> stateBeforeStop) {
         this.context = context;
         this.nodes = nodes;
-        this.fixed = length.orElse(LONGEST);
-        this.isResumed = length.isEmpty() && state.isEmpty();
-        this.before = length.isPresent()
+        this.maxLength = fixedLength.orElse(DEFAULT_LENGTH);
+        this.isResumedWithoutWatermarks = fixedLength.isEmpty() && stateBeforeStop.isEmpty();
+        this.watermarksBeforeStop = fixedLength.isPresent()
                 ? Optional.empty()
-                : state.flatMap(known -> highWatermarks(preferredBy(nodes, known)));
+                : stateBeforeStop.flatMap(known -> readHighWatermarks(partitionsToWatch(nodes, known)));
     }
 
-    /** Empty if it lasts until records have passed through the node. */
+    /** The length of the soak if the user has set none. Empty means until records have passed through the node. */
     static Optional<Duration> byRisk(Roll roll, List<NodeStep> steps) {
         return switch (roll.purpose()) {
             case RESTART -> Optional.of(Duration.ZERO);
             case BINARIES, BACK ->
-                roll.version().isEmpty() || isPatch(roll, steps) ? Optional.of(Duration.ZERO) : Optional.empty();
-            default -> Optional.of(LONGEST);
+                roll.version().isEmpty() || isPatchUpgrade(roll, steps) ? Optional.of(Duration.ZERO) : Optional.empty();
+            default -> Optional.of(DEFAULT_LENGTH);
         };
     }
 
-    /** The steps of a rollback name the release before the upgrade, so they do not tell how far it goes. */
-    private static boolean isPatch(Roll roll, List<NodeStep> steps) {
+    /**
+     * A rollback never counts as a patch, because its steps name the release before the upgrade, and so do not tell how far back it goes.
+     */
+    private static boolean isPatchUpgrade(Roll roll, List<NodeStep> steps) {
         return roll.purpose() == Roll.Purpose.BINARIES
                 && steps.stream()
                         .allMatch(
                                 step -> step.from().line().equals(roll.version().map(KafkaVersion::line)));
     }
 
-    private static Set<TopicPartition> preferredBy(Set<Integer> nodes, ClusterState state) {
+    /** The replicated, online partitions of the users' topics whose preferred leader is one of the nodes. */
+    private static Set<TopicPartition> partitionsToWatch(Set<Integer> nodes, ClusterState state) {
         Set<TopicPartition> partitions = new HashSet<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
@@ -90,61 +100,65 @@ public final class Soak {
         return partitions;
     }
 
-    /** Waits, given the partitions that the node leads again. What cannot be read proves nothing: then it takes the full time. */
-    void await(Set<TopicPartition> led, ProcessWatch watch) {
-        if (isResumed) {
-            // Which partitions are in use is not known any more, so any of them has to advance.
-            Map<TopicPartition, Long> first = highWatermarks(led).orElse(Map.of());
-            awaitProof(
-                    watch,
-                    () -> led.isEmpty()
-                            || !advanced(first, highWatermarks(led).orElse(Map.of()))
+    /** Waits until the soak is over. {@code ledPartitions} are the partitions that the nodes lead again. */
+    void await(Set<TopicPartition> ledPartitions, ProcessWatch processWatch) {
+        if (isResumedWithoutWatermarks) {
+            // It is not known which partitions are in use, so the soak ends when any that the nodes lead advances.
+            Map<TopicPartition, Long> watermarksAtStart = readHighWatermarks(ledPartitions).orElse(Map.of());
+            soakUntil(
+                    processWatch,
+                    () -> ledPartitions.isEmpty()
+                            || !advanced(watermarksAtStart, readHighWatermarks(ledPartitions).orElse(Map.of()))
                                     .isEmpty());
             return;
         }
-        Optional<Map<TopicPartition, Long>> back = before.flatMap(known -> highWatermarks(known.keySet()));
-        if (back.isEmpty()) {
-            awaitProof(watch, () -> false);
+        Optional<Map<TopicPartition, Long>> watermarksAfterRestart = watermarksBeforeStop.flatMap(known -> readHighWatermarks(known.keySet()));
+        if (watermarksAfterRestart.isEmpty()) {
+            // The length is fixed, or the high watermarks cannot be read and so prove nothing: wait the full time.
+            soakUntil(processWatch, () -> false);
             return;
         }
-        Set<TopicPartition> inUse = advanced(before.orElseThrow(), back.get());
-        if (inUse.isEmpty()) {
+        Set<TopicPartition> partitionsInUse = advanced(watermarksBeforeStop.orElseThrow(), watermarksAfterRestart.get());
+        // If nothing was written during the restart, there is no traffic to wait for.
+        if (partitionsInUse.isEmpty()) {
             return;
         }
-        inUse.retainAll(led);
-        if (!awaitProof(watch, () -> highWatermarks(inUse)
-                .filter(now -> !advanced(back.get(), now).isEmpty())
+        partitionsInUse.retainAll(ledPartitions);
+        if (!soakUntil(processWatch, () -> readHighWatermarks(partitionsInUse)
+                .filter(now -> !advanced(watermarksAfterRestart.get(), now).isEmpty())
                 .isPresent())) {
             context.tracker()
                     .warn(
                             "No records were written through " + Text.named("node", nodes) + " within "
-                                    + Text.duration(fixed)
+                                    + Text.duration(maxLength)
                                     + " after the restart, although the same partitions were written to during it. Check the producers.");
         }
     }
 
-    private boolean awaitProof(ProcessWatch watch, BooleanSupplier isProven) {
-        if (fixed.isZero()) {
+    /** Polls until {@code isProven} holds, for at most the soak's length, and returns whether it held. */
+    private boolean soakUntil(ProcessWatch processWatch, BooleanSupplier isProven) {
+        if (maxLength.isZero()) {
             return false;
         }
         boolean proven = context.poller()
-                .timeout(fixed)
-                .until("the soak", () -> poll(watch, isProven), done -> done)
+                .timeout(maxLength)
+                .until("the soak", () -> poll(processWatch, isProven), done -> done)
                 .isMet();
         context.tracker().control(RunControl.RUNNING, "");
         return proven;
     }
 
-    private boolean poll(ProcessWatch watch, BooleanSupplier isProven) {
+    private boolean poll(ProcessWatch processWatch, BooleanSupplier isProven) {
         context.signals().safePoint(context.tracker());
         context.tracker()
                 .control(
                         RunControl.RUNNING,
-                        "the soak of " + Text.named("node", nodes) + ", at most " + Text.duration(fixed));
-        watch.requireIfDue();
+                        "the soak of " + Text.named("node", nodes) + ", at most " + Text.duration(maxLength));
+        processWatch.requireIfDue();
         return isProven.getAsBoolean();
     }
 
+    /** The partitions that are in both maps, and have a higher offset in the later one. */
     static Set<TopicPartition> advanced(Map<TopicPartition, Long> earlier, Map<TopicPartition, Long> later) {
         Set<TopicPartition> partitions = new HashSet<>();
         later.forEach((partition, offset) -> {
@@ -155,7 +169,8 @@ public final class Soak {
         return partitions;
     }
 
-    private Optional<Map<TopicPartition, Long>> highWatermarks(Set<TopicPartition> partitions) {
+    /** Returns empty if the read fails, but ends the run if it is denied. */
+    private Optional<Map<TopicPartition, Long>> readHighWatermarks(Set<TopicPartition> partitions) {
         try {
             return Optional.of(
                     partitions.isEmpty() ? Map.of() : context.gateway().highWatermarks(partitions));

@@ -11,35 +11,49 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
-/** Detects that the lifecycle has stopped another process than the node, because its hosts or node ids are wrong. */
+/**
+ * Detects that the lifecycle has stopped another process than the intended node, because its hosts or node ids are wrong.
+ * {@link PostStopCheck} asks right after the stop, before the update. Without it, the run would update and restart the nodes of another
+ * cluster while the gate watches this one.
+ *
+ * @param before the cluster at the last poll before the stop
+ * @param wave the nodes that are stopped together
+ */
 record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
-    /** A stopped broker never responds, and stays down for as long as the probe waits. One that runs responds in milliseconds. */
-    private static final Duration PROBE = Duration.ofSeconds(5);
-    /** Voters fetch at least every 500 ms. */
-    private static final Duration FETCHES = Duration.ofMillis(1200);
+    /** A running broker responds in milliseconds. A stopped one never does, so each probe keeps it down for this much longer. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
+    /** Long enough for two fetches, because voters fetch at least every 500 ms. */
+    private static final Duration FETCH_WINDOW = Duration.ofMillis(1200);
+
+    /** Whether the node still takes part in the cluster although the lifecycle reports it as stopped. */
     boolean stillRuns(int nodeId) {
-        boolean responds = before.onlineBrokers().contains(nodeId) ? brokerResponds(nodeId) : controllerFetches(nodeId);
+        boolean responds = before.onlineBrokers().contains(nodeId) ? brokerResponds(nodeId) : controllerKeepsFetching(nodeId);
         return responds && context.lifecycle().status(nodeId).isStopped();
     }
 
     private boolean brokerResponds(int nodeId) {
         if (wave.containsAll(before.onlineBrokers())) {
+            // No other broker is left to list this one. If the lifecycle knows the node's cluster id, ClusterIdCheck
+            // has compared it already, which saves the slow probe.
             return ClusterIdCheck.clusterId(context.lifecycle(), nodeId).isEmpty()
-                    && context.gateway().answers(nodeId, PROBE);
+                    && context.gateway().answers(nodeId, PROBE_TIMEOUT);
         }
-        // Usually a stopped broker is no longer listed. It can be during a migration, or if it was the ZooKeeper
-        // controller.
+        // A stopped broker is usually no longer listed, which saves the slow probe. It can still be listed during a
+        // migration, or if it was the ZooKeeper controller, so a listing alone proves nothing.
         boolean mayBeListed = RequiredReads.attempt(
                         () -> Observed.present(context.gateway().observeBrokers()))
                 .value()
                 .map(now -> now.onlineBrokers().contains(nodeId))
                 .orElse(true);
-        return mayBeListed && context.gateway().answers(nodeId, PROBE);
+        return mayBeListed && context.gateway().answers(nodeId, PROBE_TIMEOUT);
     }
 
-    /** Only the quorum's leader can tell, and there is none without a majority. */
-    private boolean controllerFetches(int nodeId) {
+    /**
+     * Whether the controller's last fetch from the quorum's leader advances within one epoch. Only the leader can tell, so the answer is
+     * false in a quorum of one or two, which has no leader while a voter is down.
+     */
+    private boolean controllerKeepsFetching(int nodeId) {
         boolean keepsMajority = before.quorum()
                 .value()
                 .filter(quorum -> quorum.isVoter(nodeId) && quorum.voters().size() > 2)
@@ -48,10 +62,10 @@ record StopProof(RunContext context, ClusterState before, Set<Integer> wave) {
         if (first.isEmpty()) {
             return false;
         }
-        context.signals().waitFor(FETCHES);
+        context.signals().waitFor(FETCH_WINDOW);
         return lastFetch(nodeId)
                 .filter(second -> second.epoch() == first.get().epoch()
-                        && second.at().isAfter(first.get().at().plus(FETCHES.dividedBy(2))))
+                        && second.at().isAfter(first.get().at().plus(FETCH_WINDOW.dividedBy(2))))
                 .isPresent();
     }
 
