@@ -24,17 +24,34 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Makes a broker the controller again. Between the stop of the quorum and the election the cluster has no controller, so no broker is
- * stopped, and an abort or a pause is deferred.
+ * Takes the controller role from the KRaft quorum and gives it back to a ZooKeeper broker. This is the {@code HAND_OVER} step of a
+ * rollback, which runs when no broker is in KRaft mode. The other classes of the package also ask this class what ZooKeeper says about the
+ * active controller and the copy.
+ *
+ * <ol>
+ *   <li>Wait until the quorum has written its changes to ZooKeeper, and record its epoch in the journal.
+ *   <li>Stop the quorum, raise {@code /controller_epoch} above that epoch, and delete {@code /controller}, so that the brokers hold an
+ *       election.
+ *   <li>Wait until every broker follows the new controller, and align the {@link PartitionEpochs}.
+ * </ol>
+ *
+ * <p>A stop of the quorum alone would leave the cluster without a controller, because {@code /controller} keeps naming a KRaft controller.
+ * Between that stop and the election there is no controller either, so no broker is stopped, and an abort or a pause is deferred.
  */
 final class ControllerFailback {
-    private static final String EPOCH = MigrationJournal.EPOCH;
-    private static final String STUCK = "restart first";
-    private static final String LAG = "kafka.controller:type=KafkaController,name=ZkWriteBehindLag";
+    private static final String QUORUM_EPOCH_KEY = MigrationJournal.EPOCH;
+
+    /** The prefix of the journal key that marks a broker which failed the {@link IsrProbe}. */
+    private static final String STUCK_LEADER_KEY = "restart first";
+
+    private static final String WRITE_BEHIND_LAG_METRIC = "kafka.controller:type=KafkaController,name=ZkWriteBehindLag";
     private static final Pattern RECORDED_EPOCH = Pattern.compile("\"kraft_controller_epoch\"\\s*:\\s*(\\d+)");
 
-    /** Elections during the shutdown of the quorum raise its epoch by far less than this. */
-    private static final int MORE = 1000;
+    /**
+     * How far {@code /controller_epoch} is raised above the quorum's recorded epoch. Elections during the shutdown of the quorum raise its
+     * epoch by far less than this.
+     */
+    private static final int EPOCH_MARGIN = 1000;
 
     private final RunContext context;
     private final MigrationScope scope;
@@ -49,7 +66,7 @@ final class ControllerFailback {
         this.partitionEpochs = partitionEpochs;
     }
 
-    /** Whether a broker is the controller. */
+    /** Whether {@code /controller} names a broker. */
     boolean isDone() {
         return activeController().stream().anyMatch(node -> !scope.controllers().contains(node));
     }
@@ -59,30 +76,36 @@ final class ControllerFailback {
         return activeController().stream().anyMatch(scope.controllers()::contains);
     }
 
+    /** The broker or KRaft controller that {@code /controller} names. Empty during an election. */
     OptionalInt activeController() {
         return ZooKeeperTexts.controller(zooKeeper.read(Place.CONTROLLER).orElse(""));
     }
 
-    /** Can be repeated after a crash at any point. */
+    /** Performs the whole failback, or the part that an earlier call left undone. Can be repeated after a crash at any point. */
     void perform() {
         if (!isDone()) {
             if (new Controllers(context, scope).hasRunningMajority()) {
-                prepare();
-            } else if (!context.journal().isIntended(Action.MIGRATION, EPOCH)) {
+                preparePartitionsAndQuorum();
+            } else if (!context.journal().isIntended(Action.MIGRATION, QUORUM_EPOCH_KEY)) {
+                // The quorum is down, and not because an earlier call prepared the failback and stopped it.
                 prepareWithoutQuorum();
             }
             elect();
         }
-        complete();
+        completeFailback();
     }
 
-    private void prepare() {
+    /** Raises the partitions' znode versions in advance, which needs the list of all topics, and then prepares the stop of the quorum. */
+    private void preparePartitionsAndQuorum() {
         new VisibilityGuard(context).require();
         partitionEpochs.prepare();
         prepareWithQuorum();
     }
 
-    /** For brokers that have no metadata to prepare with. {@link #perform} must follow, which aligns the partition epochs. */
+    /**
+     * Elects a broker after a failed {@link Takeover}. The brokers have no current metadata then, so this skips the preparation that needs
+     * their list of topics. {@link #perform} must follow, which aligns the partition epochs.
+     */
     void electWithoutMetadata() {
         if (new Controllers(context, scope).hasRunningMajority()) {
             prepareWithQuorum();
@@ -92,38 +115,48 @@ final class ControllerFailback {
         elect();
     }
 
+    /** Whether {@code /migration} shows that a quorum has finished copying the metadata from ZooKeeper. */
     boolean isCopied() {
         return ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
                 .isPresent();
     }
 
     private void prepareWithQuorum() {
-        // If the copy has not ended, the quorum has changed nothing yet.
+        // Until the copy has ended, the quorum has changed nothing, so there is nothing to wait for.
         if (isCopied()) {
             awaitZooKeeperHasAll();
         }
-        recordEpoch(String.valueOf(quorum().leadership().epoch()));
+        recordQuorumEpoch(String.valueOf(readQuorum().leadership().epoch()));
     }
 
-    /** The active controller writes its epoch to {@code /migration} with everything that it writes to ZooKeeper. */
+    /**
+     * Warns of lost changes, and takes the quorum's epoch from {@code /migration}. The active controller writes its epoch there with
+     * everything that it writes to ZooKeeper.
+     */
     private void prepareWithoutQuorum() {
         context.tracker()
                 .warn("The quorum is down, so changes that it had not yet written to ZooKeeper are lost."
                         + " Check the topics, configs and ACLs that were changed last.");
         Matcher epoch = RECORDED_EPOCH.matcher(zooKeeper.read(Place.MIGRATION).orElse(""));
-        recordEpoch(epoch.find() ? epoch.group(1) : "0");
+        recordQuorumEpoch(epoch.find() ? epoch.group(1) : "0");
     }
 
-    private void recordEpoch(String epoch) {
-        context.journal().intend(Action.MIGRATION, EPOCH, Map.of("quorum", epoch));
+    /**
+     * The journal keeps the epoch for a call that resumes after the quorum was stopped. From this intent on, the run can only roll back.
+     */
+    private void recordQuorumEpoch(String epoch) {
+        context.journal().intend(Action.MIGRATION, QUORUM_EPOCH_KEY, Map.of("quorum", epoch));
     }
 
-    /** Stops the quorum, and lets the brokers elect a controller. {@link #complete} must follow. */
+    /**
+     * Stops the quorum, and lets the brokers elect a controller. An abort or a pause stays deferred until {@link #completeFailback}, which must
+     * follow.
+     */
     void elect() {
         context.signals().deferAbortAndPause();
         try {
             new Controllers(context, scope).stop();
-            raiseEpoch();
+            raiseControllerEpoch();
             if (!isDone()) {
                 zooKeeper.delete(Place.CONTROLLER);
             }
@@ -135,33 +168,39 @@ final class ControllerFailback {
         }
     }
 
-    /** Leaders cannot change their ISRs until the epochs are aligned, so this is not interrupted either. */
-    private void complete() {
+    /**
+     * Waits until the brokers follow the elected broker, aligns the partition epochs, and records the brokers that must restart first.
+     * Leaders cannot change their ISRs until the epochs are aligned, so an abort or a pause is deferred here too.
+     */
+    private void completeFailback() {
         context.signals().deferAbortAndPause();
-        Set<Integer> stuck;
+        Set<Integer> stuckLeaders;
         try {
-            awaitFollowers();
-            stuck = partitionEpochs.align(() -> {
+            awaitBrokersFollowingController();
+            stuckLeaders = partitionEpochs.align(() -> {
                 zooKeeper.delete(Place.CONTROLLER);
                 awaitElection();
             });
         } finally {
             deleteProbeTopic();
         }
-        if (!stuck.isEmpty()) {
+        if (!stuckLeaders.isEmpty()) {
             context.tracker()
-                    .warn("Brokers " + stuck + " did not expand the ISR of a probe partition, so they restart first.");
-            stuck.forEach(node -> context.journal().intend(Action.MIGRATION, STUCK + "/" + node, Map.of()));
+                    .warn("Brokers " + stuckLeaders + " did not expand the ISR of a probe partition, so they restart first.");
+            stuckLeaders.forEach(node -> context.journal().intend(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node, Map.of()));
         }
         activeController()
                 .ifPresent(broker -> context.tracker().note("Broker " + broker + " is the ZooKeeper controller"));
         context.signals().allowAbortAndPause();
     }
 
-    /** No restarted broker would get back into the ISRs of the partitions that these lead. Their own restart clears that. */
+    /**
+     * The brokers that the journal marks as having failed the {@link IsrProbe}. No restarted follower would get back into the ISRs of the
+     * partitions that they lead. Their own restart clears the fault, so they restart first.
+     */
     Set<Integer> stuckLeaders() {
         return scope.brokers().stream()
-                .filter(node -> context.journal().isIntended(Action.MIGRATION, STUCK + "/" + node))
+                .filter(node -> context.journal().isIntended(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node))
                 .collect(Collectors.toSet());
     }
 
@@ -172,8 +211,11 @@ final class ControllerFailback {
                 () -> isDone() ? List.of() : List.of("/controller in ZooKeeper does not name a broker"));
     }
 
-    /** A broker that does not know the new controller yet sends its controlled shutdown request to the stopped quorum, and hangs. */
-    private void awaitFollowers() {
+    /**
+     * Waits until every broker has received the probe topic from the new controller; the first poll creates that topic. A broker that does
+     * not know the new controller yet would send its controlled shutdown request to the stopped quorum, and hang.
+     */
+    private void awaitBrokersFollowingController() {
         try {
             context.await(
                     "every broker to follow the new controller",
@@ -206,41 +248,51 @@ final class ControllerFailback {
         }
     }
 
-    /** A broker that becomes the controller elects no leader where it finds an epoch above its own (KAFKA-20488). */
-    private void raiseEpoch() {
-        long quorum = context.journal()
-                .intent(Action.MIGRATION, EPOCH)
+    /**
+     * Raises {@code /controller_epoch} above the quorum's recorded epoch. A broker that becomes the controller elects no leader for a
+     * partition whose state has a controller epoch above its own (KAFKA-20488).
+     */
+    private void raiseControllerEpoch() {
+        long quorumEpoch = context.journal()
+                .intent(Action.MIGRATION, QUORUM_EPOCH_KEY)
                 .map(values -> Long.parseLong(values.getOrDefault("quorum", "0")))
                 .orElse(0L);
-        long now = zooKeeper.read(Place.CONTROLLER_EPOCH).map(Long::parseLong).orElse(0L);
-        if (now < quorum + MORE) {
-            zooKeeper.writeControllerEpoch(quorum + MORE);
+        long zooKeeperEpoch = zooKeeper.read(Place.CONTROLLER_EPOCH).map(Long::parseLong).orElse(0L);
+        if (zooKeeperEpoch < quorumEpoch + EPOCH_MARGIN) {
+            zooKeeper.writeControllerEpoch(quorumEpoch + EPOCH_MARGIN);
             context.tracker()
-                    .note("Raised /controller_epoch in ZooKeeper from " + now + " to " + (quorum + MORE)
-                            + ", above the quorum's " + quorum);
+                    .note("Raised /controller_epoch in ZooKeeper from " + zooKeeperEpoch + " to " + (quorumEpoch + EPOCH_MARGIN)
+                            + ", above the quorum's " + quorumEpoch);
         }
     }
 
-    private MetadataQuorum quorum() {
+    private MetadataQuorum readQuorum() {
         return new RequiredReads(context).quorum();
     }
 
-    /** Waits until the quorum has processed every change that it had made when this began. See {@link ZooKeeperSync} for those that it dropped. */
+    /**
+     * Waits until the quorum has processed, for ZooKeeper, every change that it had made when this call began. Kafka may have dropped some
+     * of them on the way: see {@link ZooKeeperSync}.
+     */
     void awaitZooKeeperHasAll() {
-        long end = quorum().leadership().highWatermark();
+        long highWatermark = readQuorum().leadership().highWatermark();
         context.await(
                 "the quorum to write its changes to ZooKeeper",
                 context.settings().gateTimeout(),
-                () -> lacking(end));
+                () -> describeZooKeeperLag(highWatermark));
     }
 
-    private List<String> lacking(long end) {
+    /**
+     * Empty if ZooKeeper has caught up. The controllers' lag metric decides if it can be read, and otherwise the offset in
+     * {@code /migration}.
+     */
+    private List<String> describeZooKeeperLag(long highWatermark) {
         Optional<Double> lag = scope.controllers().stream()
-                .flatMap(node -> context.lifecycle().metric(node, LAG, "Value").value().stream())
+                .flatMap(node -> context.lifecycle().metric(node, WRITE_BEHIND_LAG_METRIC, "Value").value().stream())
                 .max(Double::compare);
-        long written = ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
+        long writtenOffset = ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
                 .orElse(-1);
-        boolean isBehind = lag.map(behind -> behind > 0).orElse(written < end - 1);
-        return isBehind ? List.of("ZooKeeper has the changes up to offset " + written + " of " + end) : List.of();
+        boolean isBehind = lag.map(behind -> behind > 0).orElse(writtenOffset < highWatermark - 1);
+        return isBehind ? List.of("ZooKeeper has the changes up to offset " + writtenOffset + " of " + highWatermark) : List.of();
     }
 }

@@ -22,7 +22,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** What a migration reads beyond an upgrade: the signs of the given brokers, the quorum from the controllers, and ZooKeeper. */
+/**
+ * The reads that a migration needs beyond those of an upgrade, and its access to ZooKeeper. {@code ZooKeeperMigration} creates one for each
+ * call, and the checks and steps use it throughout the run.
+ *
+ * @param signs asks the given brokers for their modes, and the controllers for their migration flags
+ * @param quorum reads the quorum from the controllers
+ * @param zooKeeper the user's access to ZooKeeper, which callers wrap in a {@link RetryingZooKeeper}
+ * @param details the reads that only checks need
+ */
 public record MigrationAccess(
         Function<Set<Integer>, MigrationSigns> signs,
         Supplier<Observed<MetadataQuorum>> quorum,
@@ -30,10 +38,10 @@ public record MigrationAccess(
         Details details) {
     /** Reads that only the checks before a change need. */
     public interface Details {
-        /** The cluster as a plan made now would see it. */
+        /** Observes the cluster as for a new plan. If it is empty, as in some simulations, the checks that plan again are skipped. */
         Optional<MigrationSurvey> survey();
 
-        /** Why the controllers' client is connected to another cluster. */
+        /** Describes the mismatch if the controllers' client is connected to another cluster. */
         Optional<String> otherQuorum();
 
         Observed<Map<String, String>> controllerConfig(int nodeId);
@@ -41,25 +49,28 @@ public record MigrationAccess(
         Observed<Map<ConfigResource, Map<String, String>>> dynamicConfigs(Set<ConfigResource> resources);
     }
 
-    /** For a decision that rests on one read: repeats it if a running node did not respond. */
+    /** Reads the signs for a decision that rests on one read. Reads once more if a node that is not known to be stopped did not respond. */
     MigrationSigns confirmedSigns(MigrationScope scope, BrokerLifecycle lifecycle) {
         MigrationSigns first = signs.apply(scope.brokers());
-        boolean missed = !first.unseen().isEmpty()
+        boolean missedRunningNode = !first.unseen().isEmpty()
                 && scope.nodes().stream()
                         .filter(node -> !first.brokers().containsKey(node)
                                 && !first.controllers().containsKey(node))
                         .anyMatch(node -> !lifecycle.status(node).isStopped());
-        return missed ? signs.apply(scope.brokers()) : first;
+        return missedRunningNode ? signs.apply(scope.brokers()) : first;
     }
 
-    /** For a wait, which an authorization error ends. */
+    /** Reads the signs for one poll of a wait. Ends the run if a node denied the read. */
     MigrationSigns pollSigns(MigrationScope scope) {
         return unlessDenied(signs.apply(scope.brokers()));
     }
 
-    /** Polls until {@code missing} finds nothing. The scope is read for each poll, because a broker may be removed meanwhile. */
+    /**
+     * Polls the signs until {@code describeMissing} finds nothing missing in them, and returns the last ones. The scope is read for each
+     * poll, because a broker may be removed meanwhile.
+     */
     MigrationSigns awaitSigns(
-            Supplier<MigrationScope> scope, RunContext context, Function<MigrationSigns, List<String>> missing) {
+            Supplier<MigrationScope> scope, RunContext context, Function<MigrationSigns, List<String>> describeMissing) {
         AtomicReference<MigrationSigns> last = new AtomicReference<>();
         context.await(
                 "every node to report its migration state (start those that are down)",
@@ -67,12 +78,12 @@ public record MigrationAccess(
                 () -> {
                     MigrationSigns found = pollSigns(scope.get());
                     last.set(found);
-                    return missing.apply(found);
+                    return describeMissing.apply(found);
                 });
         return Objects.requireNonNull(last.get());
     }
 
-    /** Signs carry their gaps as text only. */
+    /** Returns the signs, or ends the run if a node denied the read. Signs carry their gaps only as text, so this matches the text. */
     static MigrationSigns unlessDenied(MigrationSigns found) {
         for (String gap : found.unseen()) {
             if (gap.contains(": " + Gap.Kind.DENIED + " (")) {
@@ -82,13 +93,16 @@ public record MigrationAccess(
         return found;
     }
 
+    /**
+     * The exception that ends the run after a denied read. Unless a login failed, it adds the remedy for a controller that has no ACLs yet.
+     */
     static RunStoppedException denied(String gap) {
-        String principals = Reasons.isOfFailedLogin(gap)
+        String superUsersAdvice = Reasons.isOfFailedLogin(gap)
                 ? ""
                 : "If a controller refused before the copy, no ACL helps. Check its super.users, and that it has the"
                         + " brokers' sasl.kerberos.principal.to.local.rules or ssl.principal.mapping.rules. To change those, stop"
                         + " the controllers, and plan again with that controllerSetting. ";
         return new RunStoppedException(
-                Outcome.BLOCKED, List.of(Reasons.concat(gap, "."), principals + RunStoppedException.remedy(gap)));
+                Outcome.BLOCKED, List.of(Reasons.concat(gap, "."), superUsersAdvice + RunStoppedException.remedy(gap)));
     }
 }

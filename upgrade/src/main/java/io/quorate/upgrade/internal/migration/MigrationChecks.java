@@ -23,10 +23,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The checks before the first change. The plan's own are not enough: it may be old, or be run with other clients. */
+/**
+ * The checks that keep a migration from changing the wrong cluster, from overwriting ZooKeeper's metadata, and from giving control to
+ * controllers that lack the brokers' settings. The plan's preflight checks are not enough, because a plan may be old, or be run with other
+ * clients.
+ *
+ * <p>Every call, including a rollback, checks that the controllers and ZooKeeper belong to the plan's cluster. The other checks run before
+ * the forward step or the finalization that they protect. A failed check ends the run as {@code BLOCKED}.
+ */
 final class MigrationChecks {
-    /** The preflight checks that neither the gate nor another check of the run repeats. */
-    private static final Set<PreflightCheck> REPEATED = Set.of(PreflightCheck.VERSIONS, PreflightCheck.CONFIGS);
+    /** The preflight checks that {@link #replan} enforces again, because neither the gate nor another check of the run covers them. */
+    private static final Set<PreflightCheck> CHECKS_ENFORCED_ON_REPLAN = Set.of(PreflightCheck.VERSIONS, PreflightCheck.CONFIGS);
 
     private final MigrationAccess access;
     private final RunContext context;
@@ -38,14 +45,22 @@ final class MigrationChecks {
         this.zooKeeper = new RetryingZooKeeper(access.zooKeeper(), context);
     }
 
-    /** The controllers' client belongs to the plan's cluster. {@code ClusterIdCheck} has compared their storage before the run. */
+    /**
+     * Requires that the lifecycle knows every node, and that the controllers' client is not connected to another cluster.
+     * {@code ClusterIdCheck} has compared the cluster id in their storage before the run.
+     */
     void requireOwnControllers(MigrationScope scope) {
         scope.requireLifecycle(context);
         refuse(access.details().otherQuorum().stream().toList());
     }
 
+    /**
+     * Requires that ZooKeeper, with its chroot, is that of the plan's cluster. In a wrong chroot, an earlier attempt would go unnoticed.
+     */
     void requireOwnZooKeeper(MigrationScope scope) {
-        Supplier<Set<Integer>> candidates = () -> access.details()
+        // Used only if ZooKeeper's cluster id cannot be read. /controller must then name the controller that the
+        // brokers report or, if that is not certain, any node of the cluster.
+        Supplier<Set<Integer>> possibleControllers = () -> access.details()
                 .survey()
                 .map(survey -> ZooKeeperIdentity.candidates(survey, scope.controllers()))
                 .filter(nodes -> nodes.size() == 1)
@@ -54,29 +69,37 @@ final class MigrationChecks {
                     nodes.addAll(scope.nodes());
                     return nodes;
                 });
-        refuse(ZooKeeperIdentity.mismatch(zooKeeper, scope.plan().clusterId(), candidates).stream()
+        refuse(ZooKeeperIdentity.mismatch(zooKeeper, scope.plan().clusterId(), possibleControllers).stream()
                 .toList());
     }
 
-    /** Plans again before the copy, so that the controllers get the settings that the brokers have now. */
+    /**
+     * Returns the scope with a new plan for the same request, so that the controllers get the settings that the brokers have at present.
+     * Ends the run if the new plan fails its checks of versions or configs.
+     */
     MigrationScope replan(MigrationScope scope) {
-        Optional<MigrationPlan> fresh = access.details()
+        Optional<MigrationPlan> freshPlan = access.details()
                 .survey()
                 .map(survey -> MigrationPlan.of(survey, scope.plan().request()));
-        if (fresh.isEmpty()) {
+        if (freshPlan.isEmpty()) {
             return scope;
         }
-        refuse(fresh.get().preflight().blocking().stream()
-                .filter(finding -> REPEATED.contains(finding.check()))
+        refuse(freshPlan.get().preflight().blocking().stream()
+                .filter(finding -> CHECKS_ENFORCED_ON_REPLAN.contains(finding.check()))
                 .map(PreflightFinding::describe)
                 .toList());
         return new MigrationScope(
-                fresh.get(), scope.brokers(), fresh.get().settings().zooKeeper());
+                freshPlan.get(), scope.brokers(), freshPlan.get().settings().zooKeeper());
     }
 
-    /** Before the copy, {@code /migration} must not say that there has been one. */
+    /**
+     * For the phases before {@code COPIED}: refuses to continue if {@code /migration} records a copy, unless the quorum is in charge and
+     * none of its controllers is stopped. The next step formats and starts stopped controllers, and an empty quorum deletes ZooKeeper's
+     * topics.
+     */
     void requireNoEarlierCopy(MigrationScope scope, MigrationSteps steps) {
-        // In this order: the quorum claims /controller before it copies, so a copy that has just ended is not refused.
+        // Read /migration before /controller. The quorum claims /controller before it copies, so in this order a copy
+        // that has just ended is not mistaken for an earlier one.
         if (ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
                 .isEmpty()) {
             return;
@@ -93,7 +116,10 @@ final class MigrationChecks {
         }
     }
 
-    /** Controllers that kept the storage of an earlier attempt know the topics too, but copy nothing and never claim ZooKeeper. */
+    /**
+     * For the phase {@code COPIED}: requires that the quorum is in charge. Controllers that kept the storage of an earlier attempt also
+     * know the topics, so they look as if they had copied, but they copy nothing and never claim {@code /controller}.
+     */
     void requireCurrentCopy(MigrationSteps steps) {
         if (!steps.failback().isQuorumInCharge()) {
             refuse(List.of("the controllers have metadata from an earlier attempt: /controller in ZooKeeper"
@@ -101,7 +127,10 @@ final class MigrationChecks {
         }
     }
 
-    /** Controllers that were started by hand, or from an earlier plan, may lack the brokers' settings. */
+    /**
+     * Requires that the running controllers have the settings that they inherit from the brokers, and those that they need to call the
+     * brokers. Controllers that were started by hand, or from an earlier plan, may lack them. An override of {@code CONFIGS} skips this.
+     */
     void requireInheritedSettings(MigrationScope scope, Controllers controllers) {
         if (scope.plan().request().overrides().containsKey(PreflightCheck.CONFIGS)) {
             return;
@@ -109,11 +138,12 @@ final class MigrationChecks {
         List<String> problems = new ArrayList<>();
         for (int node : scope.controllers()) {
             Observed<Map<String, String>> config = access.details().controllerConfig(node);
+            // Settings that cannot be read are accepted only if this run wrote them itself.
             if (!controllers.isConfigured(node)) {
                 config.gaps().forEach(gap -> problems.add("could not read " + gap.describe()));
             }
-            problems.addAll(differences(scope, node, config.orElse(Map.of())));
-            problems.addAll(missingAccess(scope.plan(), node, config.orElse(Map.of())));
+            problems.addAll(describeSettingDifferences(scope, node, config.orElse(Map.of())));
+            problems.addAll(describeMissingInterBrokerSettings(scope.plan(), node, config.orElse(Map.of())));
             controllers
                     .unwrittenSecurityKeys(node)
                     .forEach(key -> problems.add("controller " + node + " was started before the request had " + key));
@@ -124,10 +154,13 @@ final class MigrationChecks {
         refuse(problems);
     }
 
-    /** What a controller needs to call the brokers, and has neither from the request nor from its own file. */
-    private static List<String> missingAccess(MigrationPlan plan, int node, Map<String, String> reported) {
+    /**
+     * Describes the SASL and TLS settings that a controller needs to call the brokers, and has neither from the plan nor from its own file.
+     */
+    private static List<String> describeMissingInterBrokerSettings(MigrationPlan plan, int node, Map<String, String> reported) {
         Map<String, String> settings =
                 new TreeMap<>(plan.settings().controller(node).set());
+        // If the plan's settings are not enough, add those that the controller reports. The plan cannot see its file.
         if (!new InterBrokerAccess(plan.survey().settings(), settings).certain().isEmpty()) {
             reported.forEach(settings::putIfAbsent);
         }
@@ -138,16 +171,23 @@ final class MigrationChecks {
                         .toList();
     }
 
-    /** After the copy the difference is already in effect, so it is only reported. */
+    /**
+     * Before the finalization, warns of inherited settings that a controller lacks. After the copy, such a difference is already in effect,
+     * so it is only reported.
+     */
     void warnOfInheritedSettings(MigrationScope scope) {
         for (int node : scope.controllers()) {
-            differences(scope, node, access.details().controllerConfig(node).orElse(Map.of()))
+            describeSettingDifferences(scope, node, access.details().controllerConfig(node).orElse(Map.of()))
                     .forEach(difference -> context.tracker()
                             .warn("Check the controllers' settings: " + difference + ", as on the brokers."));
         }
     }
 
-    private static List<String> differences(MigrationScope scope, int node, Map<String, String> actual) {
+    /**
+     * Describes where a controller differs from the plan in a setting that changes the cluster's behavior, or in the inter-broker SASL
+     * mechanism. A key that the controller does not report counts as equal.
+     */
+    private static List<String> describeSettingDifferences(MigrationScope scope, int node, Map<String, String> actual) {
         List<String> differences = new ArrayList<>();
         scope.plan().settings().controller(node).set().forEach((key, wanted) -> {
             boolean isMechanism = key.equals("sasl.mechanism.inter.broker.protocol") && !wanted.contains("${");
@@ -159,7 +199,10 @@ final class MigrationChecks {
         return differences;
     }
 
-    /** A plan that was made while a node was down may finalize, once the checks that it failed pass. */
+    /**
+     * Before the finalization, repeats the preflight checks that the plan failed, and requires them to pass. So a plan that was made while
+     * a node was down may still finalize.
+     */
     void requireExecutable(MigrationPlan plan) {
         if (!plan.preflight().isPassed()) {
             access.details()
@@ -170,6 +213,7 @@ final class MigrationChecks {
         }
     }
 
+    /** Ends the run as {@code BLOCKED} if there are problems, and does nothing otherwise. */
     static void refuse(List<String> problems) {
         if (!problems.isEmpty()) {
             throw new RunStoppedException(

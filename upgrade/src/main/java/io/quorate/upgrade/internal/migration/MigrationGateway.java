@@ -29,119 +29,124 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads the quorum from the controllers, because brokers that use ZooKeeper cannot describe it. */
+/**
+ * The run's gateway, with the quorum read from the controllers. {@link MigrationSteps} uses it for all work that needs the quorum. Brokers
+ * that use ZooKeeper cannot describe the quorum, so without this class the gate and the waits would not see it.
+ *
+ * <p>The other calls go to the brokers' gateway, except for {@link #acceptsNewLogin} and three calls that a migration must not make.
+ */
 final class MigrationGateway implements ClusterGateway {
-    private final ClusterGateway brokers;
+    private final ClusterGateway brokerGateway;
     private final Supplier<Observed<MetadataQuorum>> quorum;
 
-    MigrationGateway(ClusterGateway brokers, Supplier<Observed<MetadataQuorum>> quorum) {
-        this.brokers = brokers;
+    MigrationGateway(ClusterGateway brokerGateway, Supplier<Observed<MetadataQuorum>> quorum) {
+        this.brokerGateway = brokerGateway;
         this.quorum = quorum;
     }
 
     @Override
     public ClusterState observe() {
-        return brokers.observe().toBuilder().quorum(quorum.get()).build();
+        return brokerGateway.observe().toBuilder().quorum(quorum.get()).build();
     }
 
     @Override
     public ClusterState observeAll() {
-        return brokers.observeAll().toBuilder().quorum(quorum.get()).build();
+        return brokerGateway.observeAll().toBuilder().quorum(quorum.get()).build();
     }
 
     @Override
     public ClusterState observeReplicas() {
-        return brokers.observeReplicas().toBuilder().quorum(quorum.get()).build();
+        return brokerGateway.observeReplicas().toBuilder().quorum(quorum.get()).build();
     }
 
     @Override
     public ClusterState observeBrokers() {
-        return brokers.observeBrokers();
+        return brokerGateway.observeBrokers();
     }
 
     @Override
     public ClusterState observeVisibility() {
-        return brokers.observeVisibility();
+        return brokerGateway.observeVisibility();
     }
 
     @Override
     public Observed<List<String>> ignoredDefaults(int brokerId) {
-        return brokers.ignoredDefaults(brokerId);
+        return brokerGateway.ignoredDefaults(brokerId);
     }
 
     @Override
     public Observed<Map<Integer, BrokerSettings>> brokerSettings() {
-        return brokers.brokerSettings();
+        return brokerGateway.brokerSettings();
     }
 
     @Override
     public Map<String, Instant> oldestRecords(Collection<Topic> topics) {
-        return brokers.oldestRecords(topics);
+        return brokerGateway.oldestRecords(topics);
     }
 
     @Override
     public Optional<Map<TopicPartition, Long>> logSizes(int brokerId) {
-        return brokers.logSizes(brokerId);
+        return brokerGateway.logSizes(brokerId);
     }
 
     @Override
     public OptionalLong bytesBehind(int brokerId, ClusterState state) {
-        return brokers.bytesBehind(brokerId, state);
+        return brokerGateway.bytesBehind(brokerId, state);
     }
 
     @Override
     public boolean answers(int brokerId) {
-        return brokers.answers(brokerId);
+        return brokerGateway.answers(brokerId);
     }
 
     @Override
     public boolean answers(int brokerId, Duration limit) {
-        return brokers.answers(brokerId, limit);
+        return brokerGateway.answers(brokerId, limit);
     }
 
     @Override
     public Optional<String> loginFailure(int brokerId, Duration limit) {
-        return brokers.loginFailure(brokerId, limit);
+        return brokerGateway.loginFailure(brokerId, limit);
     }
 
     @Override
     public Optional<String> denial(int brokerId, Duration limit) {
-        return brokers.denial(brokerId, limit);
+        return brokerGateway.denial(brokerId, limit);
     }
 
     @Override
     public Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
-        return brokers.staticSettings(brokerId, keys);
+        return brokerGateway.staticSettings(brokerId, keys);
     }
 
     @Override
     public Map<TopicPartition, Long> highWatermarks(Set<TopicPartition> partitions) {
-        return brokers.highWatermarks(partitions);
+        return brokerGateway.highWatermarks(partitions);
     }
 
     @Override
     public Map<TopicPartition, Long> highWatermarksWithin(Set<TopicPartition> partitions, Duration limit) {
-        return brokers.highWatermarksWithin(partitions, limit);
+        return brokerGateway.highWatermarksWithin(partitions, limit);
     }
 
     @Override
     public Map<TopicPartition, Integer> leaderEpochs(Set<TopicPartition> partitions) {
-        return brokers.leaderEpochs(partitions);
+        return brokerGateway.leaderEpochs(partitions);
     }
 
     @Override
     public Map<Integer, DetectedVersion> versions(Set<Integer> nodeIds) {
-        return brokers.versions(nodeIds);
+        return brokerGateway.versions(nodeIds);
     }
 
     @Override
     public Map<TopicPartition, KafkaException> electPreferredLeaders(Set<TopicPartition> partitions) {
-        return brokers.electPreferredLeaders(partitions);
+        return brokerGateway.electPreferredLeaders(partitions);
     }
 
     @Override
     public Observed<Map<String, Integer>> finalizedFeatures(int brokerId) {
-        return brokers.finalizedFeatures(brokerId);
+        return brokerGateway.finalizedFeatures(brokerId);
     }
 
     @Override
@@ -151,52 +156,52 @@ final class MigrationGateway implements ClusterGateway {
 
     @Override
     public Observed<Map<Integer, Integer>> minIsrDefaults() {
-        return brokers.minIsrDefaults();
+        return brokerGateway.minIsrDefaults();
     }
 
     @Override
     public void setClusterMinIsr(int minInSyncReplicas) {
-        brokers.setClusterMinIsr(minInSyncReplicas);
+        brokerGateway.setClusterMinIsr(minInSyncReplicas);
     }
 
     @Override
     public Observed<Map<String, ConsumerGroup>> groups() {
-        return brokers.groups();
+        return brokerGateway.groups();
     }
 
     @Override
     public List<String> brokersNotFollowing(Set<Integer> brokerIds) {
-        return brokers.brokersNotFollowing(brokerIds);
+        return brokerGateway.brokersNotFollowing(brokerIds);
     }
 
     @Override
     public void deleteProbeTopic() {
-        brokers.deleteProbeTopic();
+        brokerGateway.deleteProbeTopic();
     }
 
     @Override
     public HeldClaim claim(Claims.Work work, Set<Integer> nodes, String purpose) {
-        return brokers.claim(work, nodes, purpose);
+        return brokerGateway.claim(work, nodes, purpose);
     }
 
     @Override
     public Map<String, String> overriddenSettings(int brokerId, Set<String> keys) {
-        return brokers.overriddenSettings(brokerId, keys);
+        return brokerGateway.overriddenSettings(brokerId, keys);
     }
 
     @Override
     public Observed<Set<TopicPartition>> futureReplicas(int brokerId) {
-        return brokers.futureReplicas(brokerId);
+        return brokerGateway.futureReplicas(brokerId);
     }
 
     @Override
     public Optional<ListenerCertificate> certificate(Endpoint listener) {
-        return brokers.certificate(listener);
+        return brokerGateway.certificate(listener);
     }
 
     @Override
     public List<String> metricsSubscriptions() {
-        return brokers.metricsSubscriptions();
+        return brokerGateway.metricsSubscriptions();
     }
 
     @Override
@@ -217,6 +222,6 @@ final class MigrationGateway implements ClusterGateway {
 
     @Override
     public boolean refusesNewLogin(int brokerId) {
-        return brokers.refusesNewLogin(brokerId);
+        return brokerGateway.refusesNewLogin(brokerId);
     }
 }

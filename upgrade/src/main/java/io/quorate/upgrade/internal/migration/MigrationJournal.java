@@ -14,7 +14,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the journal records about a migration. The phase is not among it: that is observed. */
+/**
+ * Interprets the run's journal for a migration: which step and which restarts were interrupted, and whether the run may still change its
+ * direction. A call asks this when it opens the run and when it resumes work. The phase is not in the journal, because it is observed.
+ *
+ * <p>A node's restart is journaled for each purpose of a roll, with these actions: {@code STOP} is its stop, {@code SWAP} the change of its
+ * settings, {@code BACK_OUT} its revert, and {@code TURN} the whole restart, including the checks after the start.
+ */
 public record MigrationJournal(RunJournal journal) {
     /** A value of RUN_BEGUN: the brokers when the run began, separated by commas. */
     public static final String BROKERS = "brokers";
@@ -25,10 +31,13 @@ public record MigrationJournal(RunJournal journal) {
     /** The intent that precedes every change of a migration. */
     public static final String FIRST_CHANGE = Action.MIGRATION + "/step";
 
+    /** The key of the current step. All steps share it, so the intent of a step replaces the record of the previous one. */
     static final String STEP = "step";
+
+    /** The key of the quorum's epoch, which {@link ControllerFailback} records just before it stops the quorum. */
     static final String EPOCH = "controller epoch";
 
-    /** The roll that a step consists of. */
+    /** The purpose of the step's roll. Empty for a step without a roll. */
     static Optional<Roll.Purpose> purpose(MigrationStep step) {
         return switch (step) {
             case ENTER_MIGRATION -> Optional.of(Roll.Purpose.MIGRATION_MODE);
@@ -45,6 +54,7 @@ public record MigrationJournal(RunJournal journal) {
                 .map(values -> MigrationStep.valueOf(values.getOrDefault("name", "")));
     }
 
+    /** The last step, if it has an intent and no result. */
     Optional<MigrationStep> interruptedStep() {
         return lastStep().filter(step -> !journal.isDone(Action.MIGRATION, STEP));
     }
@@ -73,7 +83,10 @@ public record MigrationJournal(RunJournal journal) {
                         .isPresent();
     }
 
-    /** Whether a controller may have lost its flag. One that could not start without it, and was reverted, does not count. */
+    /**
+     * Whether a controller may have been restarted without the migration flag, after which the run can only finalize. A controller that
+     * could not start without the flag, and was reverted, does not count.
+     */
     public boolean isFinalizationCommitted() {
         Roll.Purpose purpose = Roll.Purpose.WITHOUT_ZOOKEEPER;
         return journal.touched().stream()
@@ -81,12 +94,15 @@ public record MigrationJournal(RunJournal journal) {
                 .anyMatch(node -> isDone(Action.TURN, purpose, node) || !isIntended(Action.BACK_OUT, purpose, node));
     }
 
-    /** Part of the name of each saved config, so that a later attempt does not restore what an earlier one saved. */
+    /**
+     * The id of the run whose saved configs this run uses: its own, or that of an abandoned run that it continues. The id is part of the
+     * name of each saved config, so that a later attempt does not restore what an earlier one saved.
+     */
     public String savedBy() {
         return journal.begun(SAVED_BY).isEmpty() ? journal.runId() : journal.begun(SAVED_BY);
     }
 
-    /** Journals of earlier releases do not record the brokers; the plan's stand in for them. */
+    /** The brokers when the run began. Journals of earlier releases do not record them, so the plan's brokers are the fallback. */
     Set<Integer> initialBrokers(MigrationPlan plan) {
         String recorded = journal.begun(BROKERS);
         return recorded.isEmpty()
@@ -102,7 +118,10 @@ public record MigrationJournal(RunJournal journal) {
         return journal.isDone(action, RunJournal.restartKey(purpose.name(), nodeId));
     }
 
-    /** Makes a roll restart this node, whatever is recorded about an earlier restart. A stopped node is started first. */
+    /**
+     * Records new intents for the node's restart, which discard the results of an earlier one, so that the next roll restarts the node. If
+     * the node is stopped, that roll treats it as interrupted, and starts it before it stops any other.
+     */
     void intendRestart(Roll.Purpose purpose, NodeStatus status) {
         String key = RunJournal.restartKey(purpose.name(), status.nodeId());
         journal.intend(Action.TURN, key, Map.of());

@@ -17,14 +17,27 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Rolls a migration back, and never takes a forward step. It does not need the phase, which is unknown while the controllers are down:
- * the brokers' modes and {@code /controller} in ZooKeeper determine the next step.
+ * Carries out {@code rollBack} for a migration: repairs what an interrupted call left behind, and then chooses and takes steps until the
+ * controllers are removed. It never begins a forward step.
+ *
+ * <p>It does not need the phase, which is unknown while the controllers are down. The brokers' modes and {@code /controller} in ZooKeeper
+ * determine the next step:
+ *
+ * <ul>
+ *   <li>The quorum is in charge, and some brokers are in KRaft mode: {@code BACK_TO_MIGRATION}. Without a running quorum this is
+ *       refused, because these brokers cannot restart safely.
+ *   <li>The quorum is in charge, and no broker is in KRaft mode: {@code HAND_OVER}.
+ *   <li>A broker is the controller, and some brokers are in migration mode: {@code BACK_TO_ZOOKEEPER}.
+ *   <li>A broker is the controller, and all brokers are in ZooKeeper mode: {@code REMOVE_CONTROLLERS}.
+ * </ul>
  */
 final class MigrationRollback {
-    private static final String REPAIR =
+    private static final String REPAIR_CONTROLLERS_ADVICE =
             "Repair the controllers and repeat the call. If they are lost, do not format new ones: see "
                     + Controllers.LOST;
-    private static final String RESTARTED = "controllers restarted";
+
+    /** The journal key which records that this run has tried to start a quorum that was down. */
+    private static final String QUORUM_START_ATTEMPTED_KEY = "controllers restarted";
 
     private final MigrationAccess access;
     private final RunContext context;
@@ -32,7 +45,7 @@ final class MigrationRollback {
     private final MigrationJournal journal;
     private final RollbackChecks checks;
     private MigrationScope scope;
-    private boolean isChecked;
+    private boolean arePartitionStatesChecked;
 
     MigrationRollback(MigrationScope scope, MigrationAccess access, RunContext context, Verifier verifier) {
         this.scope = scope;
@@ -48,37 +61,37 @@ final class MigrationRollback {
     }
 
     void run() {
-        MigrationChecks identity = new MigrationChecks(access, context);
-        identity.requireOwnControllers(scope);
-        identity.requireOwnZooKeeper(scope);
-        boolean wasQuorumDown = isQuorumDown() && steps().failback().isQuorumInCharge();
+        MigrationChecks identityChecks = new MigrationChecks(access, context);
+        identityChecks.requireOwnControllers(scope);
+        identityChecks.requireOwnZooKeeper(scope);
+        boolean wasQuorumDown = isQuorumDownUnexpectedly() && steps().failback().isQuorumInCharge();
         try {
-            recover();
+            recoverFromInterruptedCall();
             takeSteps();
         } catch (RunStoppedException e) {
             // A KRaft broker does not start without the quorum, so the run may end in a wait that names only the
-            // broker.
-            boolean isSaid = e.reasons().stream().anyMatch(reason -> reason.contains(Controllers.LOST));
-            if (e.outcome() != Outcome.BLOCKED || isSaid || !wasQuorumDown || !isQuorumDown()) {
+            // broker. If the quorum was down before and still is, add that cause, unless a reason names it already.
+            boolean isLostQuorumReported = e.reasons().stream().anyMatch(reason -> reason.contains(Controllers.LOST));
+            if (e.outcome() != Outcome.BLOCKED || isLostQuorumReported || !wasQuorumDown || !isQuorumDownUnexpectedly()) {
                 throw e;
             }
             List<String> reasons = new ArrayList<>(e.reasons());
-            reasons.add("Fewer than a majority of the controllers are running. " + REPAIR + ".");
+            reasons.add("Fewer than a majority of the controllers are running. " + REPAIR_CONTROLLERS_ADVICE + ".");
             throw new RunStoppedException(e.outcome(), reasons);
         }
     }
 
-    /** And not because this rollback has stopped it. */
-    private boolean isQuorumDown() {
+    /** Whether no majority of the controllers runs, although the rollback has not begun to remove the quorum. */
+    private boolean isQuorumDownUnexpectedly() {
         return !journal.isRollbackCommitted() && !steps().controllers().hasRunningMajority();
     }
 
     private void takeSteps() {
-        StepHistory history = new StepHistory();
+        StepHistory repeatGuard = new StepHistory();
         while (true) {
-            MigrationSigns signs = awaitBrokers();
-            MigrationStep next = next(signs);
-            history.add(next, signs);
+            MigrationSigns signs = awaitBrokerModes();
+            MigrationStep next = chooseAndPrepareNextStep(signs);
+            repeatGuard.add(next, signs);
             steps().take(next);
             if (next == MigrationStep.REMOVE_CONTROLLERS) {
                 return;
@@ -86,8 +99,12 @@ final class MigrationRollback {
         }
     }
 
-    /** First gives the cluster a controller, and starts the broker that an earlier run left down. */
-    private void recover() {
+    /**
+     * Repairs what an interrupted call left behind, before the first step is chosen. First gives the cluster a controller, and then brings
+     * back the broker whose restart was interrupted: the choice of a step needs the mode of every broker.
+     */
+    private void recoverFromInterruptedCall() {
+        // An interrupted failback has stopped the quorum, and no broker was elected yet.
         if (journal.isInFailback()
                 && !steps().controllers().hasRunningMajority()
                 && !steps().failback().isDone()) {
@@ -103,6 +120,7 @@ final class MigrationRollback {
                     + " could finalize the migration. Call finalizeMigration"));
         }
         boolean isQuorumInCharge = steps().failback().isQuorumInCharge();
+        // The interrupted broker needs a controller to rejoin.
         if (isQuorumInCharge && !steps().controllers().hasRunningMajority()) {
             steps().controllers().restart();
             steps().controllers().awaitLeader();
@@ -110,10 +128,12 @@ final class MigrationRollback {
         scope = checks.withZooKeeperConnect(scope);
         switch (journal.interruptedStep().orElseThrow()) {
             case ENTER_MIGRATION -> {
-                // Once the quorum is the controller, only a broker in migration mode can rejoin.
+                // While a broker is the controller, the interrupted broker can go straight back to ZooKeeper mode.
                 if (!isQuorumInCharge) {
                     steps().undoInterrupted(MigrationStep.BACK_TO_ZOOKEEPER);
                 }
+                // The restart was not undone, and the quorum is in charge, perhaps only since the attempt above, which
+                // stopped it. Only a broker in migration mode can rejoin then, so complete the forward restart.
                 if (journal.interruptedStep().equals(Optional.of(MigrationStep.ENTER_MIGRATION))
                         && steps().failback().isQuorumInCharge()) {
                     steps().controllers().restart();
@@ -132,57 +152,71 @@ final class MigrationRollback {
         return scope;
     }
 
-    private MigrationSigns awaitBrokers() {
+    /** Waits until every broker reports its mode; the controllers need not respond. Ends the run if the migration may be finalized. */
+    private MigrationSigns awaitBrokerModes() {
         MigrationSigns signs = access.awaitSigns(this::refreshScope, context, found -> scope.brokers().stream()
                 .filter(node -> !found.brokers().containsKey(node))
-                // The quorum announces every registered broker to those in migration mode, even a fenced one.
+                // A removed broker must be unregistered, because the quorum announces every registered broker, even a
+                // fenced one, to those in migration mode.
                 .map(node -> "broker " + node + " does not report its mode; if it was removed, unregister it")
                 .toList());
         RollbackChecks.requireNotFinalized(signs);
         return signs;
     }
 
-    private MigrationStep next(MigrationSigns signs) {
-        Set<Integer> kraft = signs.in(BrokerMode.KRAFT);
-        if (isBrokerInCharge()) {
-            if (!kraft.isEmpty()) {
-                MigrationChecks.refuse(List.of("a broker is the ZooKeeper controller, but brokers " + kraft
+    /**
+     * Chooses the next step by the rules in the class comment. If the quorum is in charge, it also prepares that step: it starts a quorum
+     * that is down, runs the {@link RollbackChecks}, and syncs ZooKeeper.
+     */
+    private MigrationStep chooseAndPrepareNextStep(MigrationSigns signs) {
+        Set<Integer> kraftBrokers = signs.in(BrokerMode.KRAFT);
+        if (isBrokerInChargeAfterElection()) {
+            if (!kraftBrokers.isEmpty()) {
+                MigrationChecks.refuse(List.of("a broker is the ZooKeeper controller, but brokers " + kraftBrokers
                         + " run in KRaft mode. Stop the controllers, restart these brokers with their ZooKeeper"
                         + " settings, then repeat the call"));
             }
             if (journal.isInFailback()) {
+                // An interrupted failback has elected the broker, but may not have aligned the partition epochs.
                 return MigrationStep.HAND_OVER;
             }
             return signs.in(BrokerMode.MIGRATION).isEmpty()
                     ? MigrationStep.REMOVE_CONTROLLERS
                     : MigrationStep.BACK_TO_ZOOKEEPER;
         }
-        boolean hasQuorum = restoreQuorum(signs);
-        if (!kraft.isEmpty()) {
+        // The quorum is in charge, whether or not it runs.
+        boolean hasQuorum = tryStartQuorum(signs);
+        if (!kraftBrokers.isEmpty()) {
             if (!hasQuorum) {
                 MigrationChecks.refuse(List.of("the phase is unknown, because a majority of the"
-                        + " controllers is not running and cannot be started. Brokers " + kraft
-                        + " are in KRaft mode and cannot be restarted safely" + " without a controller. " + REPAIR));
+                        + " controllers is not running and cannot be started. Brokers " + kraftBrokers
+                        + " are in KRaft mode and cannot be restarted safely" + " without a controller. " + REPAIR_CONTROLLERS_ADVICE));
             }
             scope = checks.withZooKeeperConnect(scope);
             checks.requireReversibleBrokers(scope, signs);
         }
-        if (!isChecked) {
+        if (!arePartitionStatesChecked) {
             checks.requirePartitionStates(steps());
-            isChecked = true;
+            arePartitionStatesChecked = true;
         }
-        // A broker reads its configs from ZooKeeper as soon as it is back in migration mode, so both steps need this.
+        // Both steps need a current ZooKeeper: a broker reads its configs there as soon as it is in migration mode.
+        // If the copy has not ended, the quorum has changed nothing, and no sync is needed.
         if (!hasQuorum) {
             steps().sync().warnWithoutQuorum();
-        } else if (!kraft.isEmpty() || steps().failback().isCopied()) {
-            sync(kraft);
+        } else if (!kraftBrokers.isEmpty() || steps().failback().isCopied()) {
+            syncZooKeeper(kraftBrokers);
         }
-        return kraft.isEmpty() ? MigrationStep.HAND_OVER : MigrationStep.BACK_TO_MIGRATION;
+        return kraftBrokers.isEmpty() ? MigrationStep.HAND_OVER : MigrationStep.BACK_TO_MIGRATION;
     }
 
-    private void sync(Set<Integer> kraft) {
+    /**
+     * Chooses how ZooKeeper is brought up to date: by comparison alone, by the sync before the failback, or by the sync before the KRaft
+     * brokers restart.
+     */
+    private void syncZooKeeper(Set<Integer> kraftBrokers) {
         int active = steps().failback().activeController().orElse(-1);
-        // Without no-op records, nothing shows the end of a sync.
+        // With an idle interval of 0, the quorum appends no no-op records. Nothing would show the end of a sync then,
+        // so ZooKeeper is only compared.
         if (scope.controllers().contains(active)
                 && context.status(active).isRunning()
                 && "0"
@@ -192,15 +226,15 @@ final class MigrationRollback {
                                 .get(ZooKeeperSync.IDLE_INTERVAL))) {
             steps().failback().awaitZooKeeperHasAll();
             steps().sync().compareOnly();
-        } else if (kraft.isEmpty()) {
+        } else if (kraftBrokers.isEmpty()) {
             steps().sync().perform();
         } else {
             steps().sync().beforeBrokersReturn();
         }
     }
 
-    /** {@code /controller} is missing during an election. */
-    private boolean isBrokerInCharge() {
+    /** Waits for the end of any election, during which {@code /controller} is missing, and returns whether that znode names a broker. */
+    private boolean isBrokerInChargeAfterElection() {
         AtomicInteger active = new AtomicInteger();
         context.await("a controller to be elected", context.settings().nodeTimeout(), () -> {
             active.set(steps().failback().activeController().orElse(-1));
@@ -209,21 +243,25 @@ final class MigrationRollback {
         return !scope.controllers().contains(active.get());
     }
 
-    /** A running quorum writes its last changes to ZooKeeper, so it is worth one attempt even if no broker needs it. */
-    private boolean restoreQuorum(MigrationSigns signs) {
+    /**
+     * Starts the stopped controllers if no majority runs, and returns whether the quorum has a leader. A running quorum writes its last
+     * changes to ZooKeeper, so it is worth one attempt in a run even if no broker is in KRaft mode and needs it.
+     */
+    private boolean tryStartQuorum(MigrationSigns signs) {
         Controllers controllers = steps().controllers();
         if (controllers.hasRunningMajority()) {
             return controllers.awaitLeader();
         }
-        if (signs.in(BrokerMode.KRAFT).isEmpty() && context.journal().isIntended(Action.MIGRATION, RESTARTED)) {
+        if (signs.in(BrokerMode.KRAFT).isEmpty() && context.journal().isIntended(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY)) {
             return false;
         }
-        context.journal().intend(Action.MIGRATION, RESTARTED, Map.of());
+        context.journal().intend(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY, Map.of());
         controllers.restart();
         if (!controllers.awaitLeader()) {
             return false;
         }
-        awaitBrokers();
+        // The controllers report their flags again, so this repeats the check that the migration is not finalized.
+        awaitBrokerModes();
         return true;
     }
 }

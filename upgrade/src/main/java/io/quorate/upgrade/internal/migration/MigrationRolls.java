@@ -27,7 +27,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The rolls of a migration: always one node at a time, because each restart may change the active controller. */
+/**
+ * Builds the rolls of a migration, and the {@link UpgradePlan} with which the code of an upgrade can run them. {@link MigrationSteps}
+ * builds them for each step, from the current brokers. A roll always restarts one node at a time, because each restart may change the
+ * active controller.
+ */
 public final class MigrationRolls {
     private final MigrationPlan plan;
     private final Set<Integer> brokers;
@@ -37,31 +41,35 @@ public final class MigrationRolls {
         this.brokers = new TreeSet<>(brokers);
     }
 
-    /** The ZooKeeper controller restarts last, which saves elections. */
+    /** A roll of all brokers. The broker that was the ZooKeeper controller when the plan was made restarts last, which saves elections. */
     public Roll brokers(Roll.Purpose purpose) {
         return brokers(purpose, plan.survey().cluster().zookeeperController());
     }
 
-    /** For a controller that was elected after the plan was made. */
+    /** The same for a controller that was elected after the plan was made. */
     Roll brokers(Roll.Purpose purpose, OptionalInt controller) {
         return brokers(purpose, controller, Set.of());
     }
 
-    Roll brokers(Roll.Purpose purpose, OptionalInt controller, Set<Integer> first) {
+    /**
+     * Orders the brokers: those in {@code restartFirst}, then the others. Within each group the controller is last, and the rest go by id.
+     */
+    Roll brokers(Roll.Purpose purpose, OptionalInt controller, Set<Integer> restartFirst) {
         List<Integer> order = new ArrayList<>(brokers);
-        order.sort(Comparator.<Integer, Boolean>comparing(node -> !first.contains(node))
+        order.sort(Comparator.<Integer, Boolean>comparing(node -> !restartFirst.contains(node))
                 .thenComparing(node -> controller.equals(OptionalInt.of(node))));
-        return roll(purpose, NodeRole.BROKER, order);
+        return oneNodeAtATime(purpose, NodeRole.BROKER, order);
     }
 
+    /** The roll of the finalization, which restarts each controller without the migration flag. */
     Roll controllers() {
-        return roll(
+        return oneNodeAtATime(
                 Roll.Purpose.WITHOUT_ZOOKEEPER,
                 NodeRole.CONTROLLER,
                 List.copyOf(plan.request().controllers().keySet()));
     }
 
-    private Roll roll(Roll.Purpose purpose, NodeRole role, List<Integer> nodes) {
+    private Roll oneNodeAtATime(Roll.Purpose purpose, NodeRole role, List<Integer> nodes) {
         List<Wave> waves = new ArrayList<>();
         for (int node : nodes) {
             waves.add(new Wave(
@@ -77,17 +85,20 @@ public final class MigrationRolls {
                 .orElseGet(() -> DetectedVersion.unknown(node, "the node was not queried"));
     }
 
-    /** What gates and checks ask a plan for: nodes, era and policy. */
+    /**
+     * Wraps a roll in an upgrade plan, because the gate and the checks of a roll read the nodes, the era and the policy from one. The
+     * plan's upgrade path, point of no return and rollback are placeholders.
+     */
     public UpgradePlan frame(Era era, Roll roll) {
-        Map<Integer, DetectedVersion> nodes = new TreeMap<>();
+        Map<Integer, DetectedVersion> versions = new TreeMap<>();
 
-        brokers.forEach(node -> nodes.put(node, version(node)));
-        plan.request().controllers().keySet().forEach(node -> nodes.put(node, version(node)));
-        Rollback back = new Rollback.Refused(List.of("Use ZooKeeperMigration.rollBack."));
-        boolean isOfBrokers = roll.steps().stream().allMatch(step -> step.role() == NodeRole.BROKER);
+        brokers.forEach(node -> versions.put(node, version(node)));
+        plan.request().controllers().keySet().forEach(node -> versions.put(node, version(node)));
+        Rollback refusedRollback = new Rollback.Refused(List.of("Use ZooKeeperMigration.rollBack."));
+        boolean isBrokerRoll = roll.steps().stream().allMatch(step -> step.role() == NodeRole.BROKER);
         RestartPolicy policy = plan.request().policy();
-        // One or two controllers cannot restart otherwise, and the override has accepted that.
-        if (!isOfBrokers
+        // A quorum of one or two controllers is lost whenever one of them restarts. The override has accepted that.
+        if (!isBrokerRoll
                 && plan.request().controllers().size() < 3
                 && plan.request().overrides().containsKey(PreflightCheck.QUORUM)) {
             policy = new RestartPolicy(
@@ -99,13 +110,14 @@ public final class MigrationRolls {
         UpgradeRequest.Builder request = UpgradeRequest.restart().policy(policy);
         plan.request().overrides().forEach(request::override);
         return UpgradePlan.builder(plan.clusterId(), era, request.build())
-                .versions(nodes)
+                .versions(versions)
                 .path(new UpgradePath.Unchanged())
-                .rolls(isOfBrokers ? List.of(roll) : List.of(roll, brokers(Roll.Purpose.KRAFT_MODE)))
+                // A plan knows its brokers from its rolls, so a roll of the brokers is added. It is never run.
+                .rolls(isBrokerRoll ? List.of(roll) : List.of(roll, brokers(Roll.Purpose.KRAFT_MODE)))
                 .pointOfNoReturn(new PointOfNoReturn(PointOfNoReturn.Where.NOWHERE, "see the migration plan"))
                 .preflight(plan.preflight())
                 .rounds(new RoundCount(roll.steps().size(), roll.steps().size(), "one node at a time"))
-                .rollback(back, back)
+                .rollback(refusedRollback, refusedRollback)
                 .build();
     }
 }

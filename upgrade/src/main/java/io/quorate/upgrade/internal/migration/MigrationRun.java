@@ -19,8 +19,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Observes the phase, takes the next step, and observes again. Only the step in progress is recorded, because a node that is down does
- * not report its mode.
+ * Carries out one call of {@code ZooKeeperMigration}, on the run's thread. For {@code start}, it observes the phase, takes the next step,
+ * and observes again, until the cluster is in dual write. For {@code finalizeMigration}, it takes the last step. It passes {@code rollBack}
+ * to {@link MigrationRollback}.
+ *
+ * <p>The phase is observed and never remembered, so a call also continues a migration that crashed or was started by hand. The journal adds
+ * only the step in progress, because a node that is down does not report its mode.
  */
 public final class MigrationRun {
     private final MigrationAccess access;
@@ -37,21 +41,26 @@ public final class MigrationRun {
         this.scope = MigrationScope.planned(plan, context);
     }
 
-    /** Repairs what would keep a start or a rollback from reading the cluster. */
+    /**
+     * Repairs what would keep a start or a rollback from reading the cluster: a failed {@link Takeover} and, in a rollback, brokers whose
+     * new settings refuse the run's client. Called before {@link #run}, and before the run reads the cluster for its baseline.
+     */
     public void unlock(RunJournal.Mode mode) {
-        blockingOnFailure(() -> {
+        endAsBlockedOnFailure(() -> {
             if (mode == RunJournal.Mode.ROLL_BACK) {
                 steps().restoreLockedBrokers();
             }
             steps().endFailedTakeover(mode);
+            // The caller ignores this value.
             return Outcome.ROLLED_BACK;
         });
     }
 
+    /** Does the work of the call. The mode {@code ROLL} stands for {@code start}. */
     public Outcome run(RunJournal.Mode mode) {
-        return blockingOnFailure(() -> switch (mode) {
+        return endAsBlockedOnFailure(() -> switch (mode) {
             case ROLL -> {
-                migrate();
+                migrateToDualWrite();
                 yield Outcome.ROLLED;
             }
             case FINALIZE -> {
@@ -65,8 +74,9 @@ public final class MigrationRun {
         });
     }
 
+    /** Ends the run as {@code BLOCKED} if the lifecycle or ZooKeeper fails, so that the operator can fix the cause and repeat the call. */
     @CanIgnoreReturnValue
-    private static Outcome blockingOnFailure(Supplier<Outcome> work) {
+    private static Outcome endAsBlockedOnFailure(Supplier<Outcome> work) {
         try {
             return work.get();
         } catch (FencedException e) {
@@ -82,12 +92,13 @@ public final class MigrationRun {
         return new MigrationSteps(scope, access, context, verifier);
     }
 
-    private void migrate() {
+    /** Completes interrupted restarts, and then takes forward steps until the cluster is in dual write. */
+    private void migrateToDualWrite() {
         checks.requireOwnControllers(scope);
         steps().completeInterrupted();
         checks.requireOwnZooKeeper(scope);
         steps().completeControllerRestart();
-        StepHistory history = new StepHistory();
+        StepHistory repeatGuard = new StepHistory();
         boolean isReplanned = false;
         while (true) {
             MigrationSigns signs = awaitPhase();
@@ -101,9 +112,12 @@ public final class MigrationRun {
                         + " already run without ZooKeeper, so the migration may be finalized at any moment."
                         + " Call finalizeMigration"));
             }
+            // No forward step is left once the cluster is in dual write.
             if (next.isEmpty()) {
                 return;
             }
+            // Before the copy, the next step may start controllers. ZooKeeper must have no earlier copy, and the plan
+            // must have the brokers' present settings.
             if (phase.compareTo(MigrationPhase.COPIED) < 0) {
                 checks.requireNoEarlierCopy(scope, steps());
                 if (!isReplanned) {
@@ -111,19 +125,21 @@ public final class MigrationRun {
                     isReplanned = true;
                 }
             } else if (phase == MigrationPhase.COPIED) {
+                // No broker restarts in KRaft mode until the quorum is in charge and has reached the brokers.
                 checks.requireCurrentCopy(steps());
                 steps().takeover().await();
             }
-            // A plan that was made during the takeover may have seen no broker.
+            // A plan that was made during the takeover may lack the settings of some or all brokers.
             if (steps().takeover().wasDelayed()
                     && !scope.plan().survey().settings().keySet().containsAll(scope.brokers())) {
                 scope = checks.replan(scope);
             }
-            history.add(next.get(), signs);
+            repeatGuard.add(next.get(), signs);
             steps().take(next.get());
         }
     }
 
+    /** Restarts the controllers without the migration flag. Refuses unless every broker is in KRaft mode. */
     private void finalizeMigration() {
         checks.requireOwnControllers(scope);
         steps().completeInterrupted();
@@ -136,10 +152,12 @@ public final class MigrationRun {
                             "Nothing was finalized: the cluster is in " + phase.describe() + ".",
                             "Call start again, and finalize when every broker is in KRaft mode."));
         }
+        // An earlier call, or the operator, has already restarted every controller without the flag.
         if (signs.controllersWithoutFlag().equals(scope.controllers())) {
             return;
         }
-        // Once a controller has lost its flag it may be the active one, and ZooKeeper is no longer written to.
+        // These checks run only before the first controller loses its flag. Afterwards, that controller may be the
+        // active one, and then nothing writes to ZooKeeper.
         if (phase == MigrationPhase.DUAL_WRITE && signs.controllersWithoutFlag().isEmpty()) {
             checks.requireOwnZooKeeper(scope);
             steps().completeControllerRestart();

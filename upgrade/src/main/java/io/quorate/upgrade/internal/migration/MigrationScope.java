@@ -19,15 +19,23 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The nodes that a step works on. A cluster may stay in dual write for weeks, so the brokers are read again before each step.
- * {@code zooKeeperConnect} is empty if it is not known.
+ * The plan and the nodes that a step works on. A cluster may stay in dual write for weeks, and gain or lose brokers meanwhile, so the run
+ * reads the brokers again before each step, and does not rely on those of the plan.
+ *
+ * @param plan the plan that was passed to the call, or a newer one for the same request
+ * @param brokers the ids of the brokers
+ * @param zooKeeperConnect the brokers' {@code zookeeper.connect}; empty if it is not known
  */
 record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeperConnect) {
-    /** Reads nothing from Kafka, so it serves while a node is down. */
+    /**
+     * The scope at the start of a call: the interrupted brokers, and those of the plan that the lifecycle knows and does not report as
+     * stopped. Reads nothing from Kafka, so it also works while a node is down.
+     */
     static MigrationScope planned(MigrationPlan plan, RunContext context) {
         Set<Integer> brokers = new TreeSet<>(new MigrationJournal(context.journal()).interruptedNodes());
         brokers.removeAll(plan.request().controllers().keySet());
-        // A broker of the plan may have been removed since. If it still has replicas, current() finds it.
+        // A stopped broker of the plan may have been removed since. If it still has replicas, withCurrentBrokers()
+        // finds it.
         plan.brokerIds().stream()
                 .filter(node -> status(context, node)
                         .filter(status -> !status.isStopped())
@@ -36,26 +44,26 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
         return new MigrationScope(plan, brokers, plan.settings().zooKeeper());
     }
 
-    /** The brokers that are registered, have a replica, or are known to run. */
+    /** Reads the cluster, and returns the scope of the brokers that are registered, have a replica, or are in this scope and still run. */
     MigrationScope current(RunContext context) {
         ClusterState state = new RequiredReads(context).read("the brokers", () -> {
-            ClusterState seen = context.gateway().observeReplicas();
-            ClusterIdCheck.haltIfOther(context.plan(), seen);
-            // Kafka 3.9 does not list fenced brokers; those that matter have replicas.
+            ClusterState observed = context.gateway().observeReplicas();
+            ClusterIdCheck.haltIfOther(context.plan(), observed);
+            // Kafka 3.9 does not list fenced brokers. That gap is accepted, because those that matter have replicas.
             return Observed.of(
-                    seen,
+                    observed,
                     Stream.concat(
-                                    seen.brokers().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED),
-                                    seen.topics().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.VANISHED))
+                                    observed.brokers().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED),
+                                    observed.topics().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.VANISHED))
                             .toList());
         });
-        Set<Integer> found = MigrationSurvey.brokerIds(state);
+        Set<Integer> currentBrokers = MigrationSurvey.brokerIds(state);
         brokers.stream()
-                .filter(node -> !found.contains(node))
+                .filter(node -> !currentBrokers.contains(node))
                 .filter(node ->
                         status(context, node).filter(NodeStatus::isRunning).isPresent())
-                .forEach(found::add);
-        return new MigrationScope(plan, found, zooKeeperConnect);
+                .forEach(currentBrokers::add);
+        return new MigrationScope(plan, currentBrokers, zooKeeperConnect);
     }
 
     /** Empty if the lifecycle does not know the node. */

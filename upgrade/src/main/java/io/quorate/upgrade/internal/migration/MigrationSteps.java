@@ -27,9 +27,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Takes one step of a migration. Each can be repeated after a crash in the middle of it. */
+/**
+ * Takes the step that {@link MigrationRun} or {@link MigrationRollback} has chosen, between an intent and a result in the journal. Each
+ * step can be repeated after a crash in the middle of it, because it skips the nodes that already report its result.
+ *
+ * <p>It also has the repairs that a call makes before it chooses a step: it completes or undoes interrupted restarts, and ends a failed
+ * {@link Takeover}. Without them, the call would wait in vain for a node that is down, or for metadata that the brokers do not have.
+ *
+ * <p>An instance holds one {@link MigrationScope}, so the callers create a new one for each use. It also creates the helpers of the steps,
+ * each with the context that it needs.
+ */
 final class MigrationSteps {
-    private static final String COPY = "the copy of the metadata";
+    /** The subject of the approval that the operator may have to give before the copy. Also its key in the journal. */
+    private static final String COPY_APPROVAL = "the copy of the metadata";
 
     private final MigrationScope scope;
     private final MigrationAccess access;
@@ -51,23 +61,24 @@ final class MigrationSteps {
 
     void take(MigrationStep step) {
         context.signals().safePoint(context.tracker());
-        begin(step);
-        // Recorded, so that a coordinator that resumes the run asks for the approval however it was built.
-        if (context.settings().needsApproval() && !context.journal().isIntended(Action.MIGRATION, COPY)) {
-            context.journal().intend(Action.MIGRATION, COPY, Map.of("approval", "needed"));
+        beginStep(step);
+        // Record that the copy needs an approval, so that a coordinator that resumes the run asks for it, even if that
+        // coordinator was built without approvals.
+        if (context.settings().needsApproval() && !context.journal().isIntended(Action.MIGRATION, COPY_APPROVAL)) {
+            context.journal().intend(Action.MIGRATION, COPY_APPROVAL, Map.of("approval", "needed"));
         }
         switch (step) {
-            case START_CONTROLLERS -> startControllers();
+            case START_CONTROLLERS -> startAndCheckControllers();
             case ENTER_MIGRATION -> {
-                startControllers();
+                startAndCheckControllers();
                 enterMigration();
             }
             case AWAIT_COPY -> awaitCopy();
-            case ENTER_KRAFT -> roll(rolls.brokers(Roll.Purpose.KRAFT_MODE));
-            case FINALIZE -> roll(rolls.controllers());
-            case BACK_TO_MIGRATION -> roll(rolls.brokers(Roll.Purpose.BACK_TO_MIGRATION_MODE));
+            case ENTER_KRAFT -> runRoll(rolls.brokers(Roll.Purpose.KRAFT_MODE));
+            case FINALIZE -> runRoll(rolls.controllers());
+            case BACK_TO_MIGRATION -> runRoll(rolls.brokers(Roll.Purpose.BACK_TO_MIGRATION_MODE));
             case HAND_OVER -> failback().perform();
-            case BACK_TO_ZOOKEEPER -> backToZooKeeper();
+            case BACK_TO_ZOOKEEPER -> restartBrokersInZooKeeperMode();
             case REMOVE_CONTROLLERS -> {
                 controllers().stop();
                 controllers().wipe();
@@ -77,7 +88,8 @@ final class MigrationSteps {
         context.journal().done(Action.MIGRATION, MigrationJournal.STEP, Map.of());
     }
 
-    private void begin(MigrationStep step) {
+    /** Reports the step, and records its intent. That replaces the record of the previous step, and so of its interrupted restarts. */
+    private void beginStep(MigrationStep step) {
         RunPhase phase =
                 switch (step) {
                     case START_CONTROLLERS, ENTER_MIGRATION, AWAIT_COPY, ENTER_KRAFT -> RunPhase.ROLLING;
@@ -88,7 +100,10 @@ final class MigrationSteps {
         context.journal().intend(Action.MIGRATION, MigrationJournal.STEP, Map.of("name", step.name()));
     }
 
-    /** Completes the restarts that an earlier run left in progress, and begins no other. */
+    /**
+     * Completes the interrupted restarts of an earlier call: starts the nodes that are down or, if none is, repeats the checks that follow
+     * a start. It begins no other restart.
+     */
     void completeInterrupted() {
         Set<Integer> nodes = journal.interruptedNodes();
         if (nodes.isEmpty()) {
@@ -96,59 +111,69 @@ final class MigrationSteps {
         }
         Roll.Purpose purpose =
                 journal.interruptedStep().flatMap(MigrationJournal::purpose).orElseThrow();
-        // A stopped node is started without a read that would only time out on it.
         if (nodes.stream().noneMatch(this::isStopped)) {
-            MigrationSigns signs = signs();
+            MigrationSigns signs = readSigns();
+            // Leave out the nodes whose settings were not changed, or that report their old mode. They need a whole
+            // restart, which is left to the step.
             nodes.removeIf(node -> !journal.isDone(Action.SWAP, purpose, node)
-                    || (reports(signs, node) && !changedBy(purpose, signs).contains(node)));
+                    || (hasResponded(signs, node) && !nodesInTargetMode(purpose, signs).contains(node)));
         } else {
+            // Start the stopped nodes without reading the signs, because that read would only time out on them.
             nodes.removeIf(node -> !isStopped(node));
         }
         restartOnly(purpose, nodes);
     }
 
-    /** Returns the brokers that a forward step left down or unresponsive to the mode that they came from. */
-    void undoInterrupted(MigrationStep opposite) {
+    /**
+     * For a rollback: restarts the brokers that a forward step left down or unresponsive in their previous mode, with the roll of
+     * {@code rollbackStep}. Restarts nothing if that mode is ZooKeeper mode and the quorum has just taken over.
+     */
+    void undoInterrupted(MigrationStep rollbackStep) {
         Set<Integer> nodes = journal.interruptedNodes();
         if (nodes.stream().noneMatch(this::isStopped)) {
-            nodes.removeAll(signs().brokers().keySet());
+            // A broker that reports its mode is left to the regular steps of the rollback.
+            nodes.removeAll(readSigns().brokers().keySet());
         }
         if (nodes.isEmpty()) {
             return;
         }
-        if (opposite == MigrationStep.BACK_TO_ZOOKEEPER && !stopWaitingQuorum()) {
+        if (rollbackStep == MigrationStep.BACK_TO_ZOOKEEPER && !tryStopQuorumBeforeTakeover()) {
             return;
         }
-        Roll.Purpose purpose = MigrationJournal.purpose(opposite).orElseThrow();
+        Roll.Purpose purpose = MigrationJournal.purpose(rollbackStep).orElseThrow();
         nodes.forEach(node -> journal.intendRestart(purpose, context.lifecycle().status(node)));
-        begin(opposite);
+        beginStep(rollbackStep);
         restartOnly(purpose, nodes);
     }
 
-    /** Restores the brokers that an interrupted forward step has made refuse the run's client. It needs no read of the cluster. */
+    /**
+     * For a rollback: gives the brokers of an interrupted forward step their previous settings, if the new ones make them refuse the run's
+     * client. It needs no read of the cluster.
+     */
     void restoreLockedBrokers() {
+        // AWAIT_COPY stands for "no interrupted step" here: it restarts no broker, so the method returns.
         MigrationStep step = journal.interruptedStep().orElse(MigrationStep.AWAIT_COPY);
         if (journal.interruptedNodes().isEmpty()
                 || (step != MigrationStep.ENTER_MIGRATION && step != MigrationStep.ENTER_KRAFT)) {
             return;
         }
-        Roll forward = rolls.brokers(MigrationJournal.purpose(step).orElseThrow());
-        RunContext own = in(forward);
-        // Once the quorum is the controller, only a broker in migration mode can rejoin.
+        Roll forwardRoll = rolls.brokers(MigrationJournal.purpose(step).orElseThrow());
+        RunContext rollContext = contextFor(forwardRoll);
+        // Undoing ENTER_MIGRATION leads to ZooKeeper mode, in which no broker can rejoin if the quorum is in charge.
         if (step == MigrationStep.ENTER_KRAFT || !failback().isQuorumInCharge()) {
-            own.update().revert(own, forward).ifPresent(back -> NodeRoller.restoreLockedNodes(own, back, verifier));
+            rollContext.update().revert(rollContext, forwardRoll).ifPresent(undoRoll -> NodeRoller.restoreLockedNodes(rollContext, undoRoll, verifier));
         }
     }
 
     private void restartOnly(Roll.Purpose purpose, Set<Integer> nodes) {
         if (!nodes.isEmpty()) {
             Roll roll = purpose == Roll.Purpose.WITHOUT_ZOOKEEPER ? rolls.controllers() : rolls.brokers(purpose);
-            Set<Integer> others = new TreeSet<>();
+            Set<Integer> skipped = new TreeSet<>();
             roll.steps().stream()
                     .map(NodeStep::nodeId)
                     .filter(node -> !nodes.contains(node))
-                    .forEach(others::add);
-            new NodeRoller(in(roll), roll, verifier).run(others);
+                    .forEach(skipped::add);
+            new NodeRoller(contextFor(roll), roll, verifier).run(skipped);
         }
     }
 
@@ -156,12 +181,12 @@ final class MigrationSteps {
         return context.lifecycle().status(node).isStopped();
     }
 
-    private static boolean reports(MigrationSigns signs, int node) {
+    private static boolean hasResponded(MigrationSigns signs, int node) {
         return signs.brokers().containsKey(node) || signs.controllers().containsKey(node);
     }
 
-    /** The nodes that already run with the settings that a roll gives them. */
-    private static Set<Integer> changedBy(Roll.Purpose purpose, MigrationSigns signs) {
+    /** The nodes that a roll need not restart, because they report the mode that it gives them or, in a rollback, an earlier one. */
+    private static Set<Integer> nodesInTargetMode(Roll.Purpose purpose, MigrationSigns signs) {
         Set<Integer> nodes = new TreeSet<>();
         switch (purpose) {
             case WITHOUT_ZOOKEEPER -> nodes.addAll(signs.controllersWithoutFlag());
@@ -176,29 +201,37 @@ final class MigrationSteps {
         return nodes;
     }
 
-    private RunContext in(Roll roll) {
-        return in(roll.purpose() == Roll.Purpose.BACK_TO_ZOOKEEPER_MODE ? Era.ZOOKEEPER : Era.KRAFT, roll);
+    /** The context for a roll. Only the roll back to ZooKeeper mode runs without a quorum. */
+    private RunContext contextFor(Roll roll) {
+        return contextFor(roll.purpose() == Roll.Purpose.BACK_TO_ZOOKEEPER_MODE ? Era.ZOOKEEPER : Era.KRAFT, roll);
     }
 
-    private RunContext in(Era era, Roll roll) {
+    /**
+     * The run's context with a plan for this roll, and with the {@link MigrationUpdate} that changes its nodes. In the KRaft era, the
+     * gateway also reads the quorum from the controllers.
+     */
+    private RunContext contextFor(Era era, Roll roll) {
         ClusterGateway gateway =
                 era == Era.KRAFT ? new MigrationGateway(context.gateway(), access.quorum()) : context.gateway();
         return context.with(
                 rolls.frame(era, roll),
                 gateway,
-                new MigrationUpdate(scope, roll.purpose(), this::notFinal, this::takeover));
+                new MigrationUpdate(scope, roll.purpose(), this::finalizationObstacle, this::takeover));
     }
 
-    /** Why no controller may run without the flag: it would end the migration, and leave these brokers behind. */
-    private Optional<String> notFinal() {
+    /**
+     * Why no controller may lose the migration flag yet; empty if every broker reports KRaft mode. A controller without the flag would end
+     * the migration, and cut off the brokers that still use ZooKeeper.
+     */
+    private Optional<String> finalizationObstacle() {
         MigrationSigns signs = access.confirmedSigns(scope, context.lifecycle());
         return signs.in(BrokerMode.KRAFT).containsAll(scope.brokers())
                 ? Optional.empty()
                 : Optional.of("not every broker reports KRaft mode: " + signs.describe() + ".");
     }
 
-    /** An authorization error must not end the run while one of its nodes is down. */
-    private MigrationSigns signs() {
+    /** Reads the signs. A denied read ends the run, unless an interrupted node is down: the run must start that node first. */
+    private MigrationSigns readSigns() {
         MigrationSigns signs = access.confirmedSigns(scope, context.lifecycle());
         return signs.unseen().isEmpty() || journal.interruptedNodes().stream().anyMatch(this::isStopped)
                 ? signs
@@ -206,15 +239,15 @@ final class MigrationSteps {
     }
 
     Controllers controllers() {
-        return new Controllers(in(rolls.controllers()), scope);
+        return new Controllers(contextFor(rolls.controllers()), scope);
     }
 
     PartitionEpochs partitionEpochs() {
-        return new PartitionEpochs(in(Era.ZOOKEEPER, rolls.controllers()), zooKeeper);
+        return new PartitionEpochs(contextFor(Era.ZOOKEEPER, rolls.controllers()), zooKeeper);
     }
 
     ControllerFailback failback() {
-        return new ControllerFailback(in(rolls.controllers()), scope, zooKeeper, partitionEpochs());
+        return new ControllerFailback(contextFor(rolls.controllers()), scope, zooKeeper, partitionEpochs());
     }
 
     ZooKeeperSync sync() {
@@ -222,10 +255,10 @@ final class MigrationSteps {
                 context,
                 zooKeeper,
                 controllers(),
-                new ZooKeeperComparison(in(Era.ZOOKEEPER, rolls.controllers()), zooKeeper, access.details()));
+                new ZooKeeperComparison(contextFor(Era.ZOOKEEPER, rolls.controllers()), zooKeeper, access.details()));
     }
 
-    /** Starts a controller that an interrupted sync has left down. */
+    /** Starts the controller that an interrupted {@link ZooKeeperSync} has left down, if the quorum is still in charge. */
     void completeControllerRestart() {
         if (controllers().isRestartPending() && failback().isQuorumInCharge()) {
             controllers().completeRestart();
@@ -236,9 +269,13 @@ final class MigrationSteps {
         return new Takeover(context, scope, failback());
     }
 
-    /** Gives the brokers a controller again after a failed takeover. Until then, their metadata is of no use to any check. */
+    /**
+     * Gives the brokers a controller again if a {@link Takeover} has failed, and does nothing otherwise. A rollback lets a broker become
+     * the controller; a start restarts the controllers with the request's corrected settings. This precedes the run's other checks, because
+     * the brokers' metadata is of no use to them until then.
+     */
     void endFailedTakeover(RunJournal.Mode mode) {
-        if (journal.isRollbackCommitted() || !takeover().isStuck() || !areAllInMigrationMode()) {
+        if (journal.isRollbackCommitted() || !takeover().isStuck() || !allNodesStillUseZooKeeper()) {
             return;
         }
         new MigrationChecks(access, context).requireOwnControllers(scope);
@@ -246,15 +283,17 @@ final class MigrationSteps {
                 ZooKeeperIdentity.mismatch(zooKeeper, scope.plan().clusterId(), scope::controllers).stream()
                         .toList());
         if (mode == RunJournal.Mode.ROLL_BACK) {
-            // The next step replaces the record of an interrupted restart, so a broker that is down could be forgotten.
+            // Start the interrupted brokers that are down. The intent of HAND_OVER replaces the record of their
+            // restart, so they could be forgotten afterwards.
             journal.interruptedNodes().stream().filter(this::isStopped).forEach(node -> context.lifecycle()
                     .start(context.journal().fence(), node));
             context.tracker()
                     .warn("ZooKeeper was not compared with KRaft, because the brokers have no current metadata. "
                             + ZooKeeperSync.CHECK);
-            begin(MigrationStep.HAND_OVER);
+            beginStep(MigrationStep.HAND_OVER);
             failback().electWithoutMetadata();
         } else if (failback().isCopied()) {
+            // Record the failure first, because the restart clears the logged error that shows it.
             takeover().recordPending();
             controllers().restartWithRequest();
             if (context.stoppedNodes().isEmpty()) {
@@ -263,8 +302,12 @@ final class MigrationSteps {
         }
     }
 
-    /** The other brokers may not know the one that restarted last, so the journal stands in for a broker that cannot be asked. */
-    private boolean areAllInMigrationMode() {
+    /**
+     * Whether no broker is in KRaft mode, and no controller runs without the migration flag. After a failed takeover, the other brokers may
+     * not know the one that restarted last, so it cannot be asked. A broker that does not respond therefore counts if the journal shows
+     * that it got the settings of migration mode, and not those of KRaft mode.
+     */
+    private boolean allNodesStillUseZooKeeper() {
         Set<Integer> brokers = new TreeSet<>(journal.initialBrokers(scope.plan()));
         brokers.addAll(scope.brokers());
         MigrationSigns signs = access.signs().apply(brokers);
@@ -276,45 +319,50 @@ final class MigrationSteps {
                                         && !journal.isIntended(Action.SWAP, Roll.Purpose.KRAFT_MODE, node)));
     }
 
-    private void startControllers() {
+    private void startAndCheckControllers() {
         controllers().start();
         new MigrationChecks(access, context).requireInheritedSettings(scope, controllers());
     }
 
-    /** The restart of the last broker that is not in migration mode starts the copy, so the approval comes before it. */
+    /** Restarts the brokers in migration mode. The last of these restarts starts the copy, so a required approval is awaited before it. */
     private void enterMigration() {
-        Roll all = rolls.brokers(Roll.Purpose.MIGRATION_MODE);
-        if (needsApproval()) {
-            Set<Integer> entered = signs().in(BrokerMode.MIGRATION);
-            List<Wave> waves = new ArrayList<>(all.waves());
-            all.waves().stream()
-                    .filter(wave -> !entered.containsAll(wave.nodeIds()))
+        Roll fullRoll = rolls.brokers(Roll.Purpose.MIGRATION_MODE);
+        if (needsCopyApproval()) {
+            // Roll all brokers except the last one that is not in migration mode yet.
+            Set<Integer> inMigrationMode = readSigns().in(BrokerMode.MIGRATION);
+            List<Wave> waves = new ArrayList<>(fullRoll.waves());
+            fullRoll.waves().stream()
+                    .filter(wave -> !inMigrationMode.containsAll(wave.nodeIds()))
                     .reduce((earlier, later) -> later)
                     .ifPresent(waves::remove);
             if (!waves.isEmpty()) {
-                roll(new Roll(all.purpose(), all.version(), all.change(), waves));
+                runRoll(new Roll(fullRoll.purpose(), fullRoll.version(), fullRoll.change(), waves));
             }
-            awaitApproval("the restart of the last broker");
+            awaitCopyApproval("the restart of the last broker");
         }
-        roll(all);
+        runRoll(fullRoll);
     }
 
-    private boolean needsApproval() {
-        return context.journal().isIntended(Action.MIGRATION, COPY)
-                && !context.journal().isApproved(COPY);
+    private boolean needsCopyApproval() {
+        return context.journal().isIntended(Action.MIGRATION, COPY_APPROVAL)
+                && !context.journal().isApproved(COPY_APPROVAL);
     }
 
-    private void awaitApproval(String trigger) {
-        context.signals().awaitApproval(context.tracker(), COPY + ", which begins with " + trigger);
-        context.journal().approved(COPY);
+    private void awaitCopyApproval(String trigger) {
+        context.signals().awaitApproval(context.tracker(), COPY_APPROVAL + ", which begins with " + trigger);
+        context.journal().approved(COPY_APPROVAL);
     }
 
+    /**
+     * Waits until the controllers have copied the metadata. Every broker is in migration mode by now, so starting stopped controllers can
+     * begin the copy, and a required approval is awaited before that.
+     */
     private void awaitCopy() {
         if (!controllers().stopped().isEmpty()) {
-            if (needsApproval()) {
-                awaitApproval("the start of the controllers");
+            if (needsCopyApproval()) {
+                awaitCopyApproval("the start of the controllers");
             }
-            startControllers();
+            startAndCheckControllers();
         }
         context.await("the controllers to copy the metadata", context.settings().gateTimeout(), () -> {
             boolean isCopied = access.pollSigns(scope)
@@ -328,16 +376,23 @@ final class MigrationSteps {
         });
     }
 
-    private void backToZooKeeper() {
-        if (stopWaitingQuorum()) {
+    /**
+     * Restarts the brokers with their original settings. If the quorum has just taken over, it restarts none, and the rollback continues
+     * with {@code HAND_OVER}.
+     */
+    private void restartBrokersInZooKeeperMode() {
+        if (tryStopQuorumBeforeTakeover()) {
             ControllerFailback failback = failback();
-            roll(rolls.brokers(
+            runRoll(rolls.brokers(
                     Roll.Purpose.BACK_TO_ZOOKEEPER_MODE, failback.activeController(), failback.stuckLeaders()));
         }
     }
 
-    /** A quorum that waits for the brokers could take over in the middle of the rollback. Returns false if it just has. */
-    private boolean stopWaitingQuorum() {
+    /**
+     * Stops a quorum that is waiting for the brokers, because it could take over in the middle of the rollback. Returns false if it took
+     * over before it stopped. The cluster has no controller then, so an abort or a pause stays deferred.
+     */
+    private boolean tryStopQuorumBeforeTakeover() {
         if (controllers().hasRunningMajority()) {
             context.signals().deferAbortAndPause();
             controllers().stop();
@@ -349,20 +404,26 @@ final class MigrationSteps {
         return true;
     }
 
-    /** The observed mode wins over the journal: a node may have been reverted since its restart. */
-    private void roll(Roll roll) {
-        Set<Integer> changed = changedBy(roll.purpose(), signs());
-        RunContext own = in(roll);
-        changed.removeIf(node -> journal.isIntended(Action.STOP, roll.purpose(), node)
-                && !own.update().differences(own, node, roll).isEmpty());
+    /**
+     * Runs the roll for the nodes that do not report its result yet. The observed mode wins over the journal, because a node may have been
+     * reverted since its restart.
+     */
+    private void runRoll(Roll roll) {
+        Set<Integer> finishedNodes = nodesInTargetMode(roll.purpose(), readSigns());
+        RunContext rollContext = contextFor(roll);
+        // A node that this run has restarted also needs the request's settings, and not only the right mode.
+        finishedNodes.removeIf(node -> journal.isIntended(Action.STOP, roll.purpose(), node)
+                && !rollContext.update().differences(rollContext, node, roll).isEmpty());
+        // The roller skips a node whose restart the journal records as done. Renew the intent for each running node
+        // that this run has already tried to restart, and that still lacks the result.
         for (NodeStep step : roll.steps()) {
-            if (!changed.contains(step.nodeId()) && journal.isIntended(Action.STOP, roll.purpose(), step.nodeId())) {
+            if (!finishedNodes.contains(step.nodeId()) && journal.isIntended(Action.STOP, roll.purpose(), step.nodeId())) {
                 NodeStatus status = context.lifecycle().status(step.nodeId());
                 if (status.isRunning()) {
                     journal.intendRestart(roll.purpose(), status);
                 }
             }
         }
-        new NodeRoller(own, roll, verifier).run(changed);
+        new NodeRoller(rollContext, roll, verifier).run(finishedNodes);
     }
 }

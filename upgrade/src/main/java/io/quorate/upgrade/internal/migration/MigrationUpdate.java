@@ -21,41 +21,53 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Gives a node the settings of its next phase. Its previous config is saved on the node first, for a revert or a rollback. */
+/**
+ * Changes a node's settings during its restart in a migration roll, where an upgrade would install a release. A forward roll applies the
+ * plan's settings for the next mode. A rollback or a revert restores the file that was saved before.
+ *
+ * <p>The file is saved on the node itself, before a step changes it. {@code Admin} shows no secrets, so the original settings could not be
+ * rebuilt from what the node reports.
+ */
 final class MigrationUpdate implements NodeUpdate {
     private final MigrationScope scope;
-    private final Roll.Purpose purpose;
 
-    /** Why no controller may lose its flag now; evaluated again before each one does. */
-    private final Supplier<Optional<String>> notFinal;
+    /** The purpose of the step's own roll. The roll that a method receives has another purpose if it reverts a failed node. */
+    private final Roll.Purpose stepPurpose;
+
+    /**
+     * Why no controller may lose the migration flag yet. It is evaluated again for each controller, because Kafka itself refuses nothing.
+     */
+    private final Supplier<Optional<String>> finalizationObstacle;
 
     private final Supplier<Takeover> takeover;
 
     MigrationUpdate(
             MigrationScope scope,
-            Roll.Purpose purpose,
-            Supplier<Optional<String>> notFinal,
+            Roll.Purpose stepPurpose,
+            Supplier<Optional<String>> finalizationObstacle,
             Supplier<Takeover> takeover) {
         this.scope = scope;
-        this.purpose = purpose;
-        this.notFinal = notFinal;
+        this.stepPurpose = stepPurpose;
+        this.finalizationObstacle = finalizationObstacle;
         this.takeover = takeover;
     }
 
     @Override
     public void apply(RunContext context, int nodeId, Roll roll) {
-        new HostWait(context, nodeId).update(() -> configure(context, nodeId, roll));
+        new HostWait(context, nodeId).update(() -> changeSettings(context, nodeId, roll));
     }
 
-    private void configure(RunContext context, int nodeId, Roll roll) {
+    private void changeSettings(RunContext context, int nodeId, Roll roll) {
         BrokerLifecycle lifecycle = context.lifecycle();
         Fence fence = context.journal().fence();
+        // RESTART reverts a roll that has no opposite: put back the file that was saved before that roll.
         if (roll.purpose() == Roll.Purpose.RESTART) {
-            restore(context, nodeId, purpose);
+            restoreSavedFile(context, nodeId, stepPurpose);
             return;
         }
-        if (roll.purpose() == purpose) {
-            lifecycle.keepSettings(fence, nodeId, savedBefore(context, purpose));
+        // Save the file before the step's own change, but not before a revert.
+        if (roll.purpose() == stepPurpose) {
+            lifecycle.keepSettings(fence, nodeId, savedFileName(context, stepPurpose));
         }
         MigrationSettings settings = scope.plan().settings();
         String protocol = scope.plan().protocol();
@@ -63,17 +75,17 @@ final class MigrationUpdate implements NodeUpdate {
             case MIGRATION_MODE -> lifecycle.applyConfig(fence, nodeId, settings.intoMigration(nodeId, protocol));
             case KRAFT_MODE -> lifecycle.applyConfig(fence, nodeId, settings.intoKraft(nodeId));
             case BACK_TO_MIGRATION_MODE ->
-                undo(
+                undoForwardChange(
                         context,
                         nodeId,
                         Roll.Purpose.KRAFT_MODE,
-                        () -> settings.backToMigration(nodeId, protocol, connect(nodeId)));
+                        () -> settings.backToMigration(nodeId, protocol, requireZooKeeperConnect(nodeId)));
             case BACK_TO_ZOOKEEPER_MODE ->
-                undo(context, nodeId, Roll.Purpose.MIGRATION_MODE, settings::backToZooKeeper);
+                undoForwardChange(context, nodeId, Roll.Purpose.MIGRATION_MODE, settings::backToZooKeeper);
             case WITHOUT_ZOOKEEPER -> {
-                notFinal.get().ifPresent(why -> {
+                finalizationObstacle.get().ifPresent(reason -> {
                     throw new LifecycleException(
-                            nodeId, "Left controller " + nodeId + " in migration mode: " + why, null);
+                            nodeId, "Left controller " + nodeId + " in migration mode: " + reason, null);
                 });
                 lifecycle.applyConfig(fence, nodeId, settings.finalized());
             }
@@ -99,7 +111,7 @@ final class MigrationUpdate implements NodeUpdate {
 
     @Override
     public boolean givesRequestedSettings(RunContext context, int nodeId, Roll roll) {
-        return !requested(nodeId, roll).isEmpty();
+        return !requestedSettings(nodeId, roll).isEmpty();
     }
 
     @Override
@@ -111,17 +123,17 @@ final class MigrationUpdate implements NodeUpdate {
 
     @Override
     public boolean isApplied(RunContext context, int nodeId) {
-        return new MigrationJournal(context.journal()).isIntended(Action.SWAP, purpose, nodeId);
+        return new MigrationJournal(context.journal()).isIntended(Action.SWAP, stepPurpose, nodeId);
     }
 
-    /** The modes are read back by each step. */
+    /** Reads back only the settings that come from the request. The run observes the node's mode itself, after each step. */
     @Override
     public List<String> differences(RunContext context, int nodeId, Roll roll) {
-        return new ReadBack(context, roll, node -> requested(node, roll)).differences(nodeId);
+        return new ReadBack(context, roll, node -> requestedSettings(node, roll)).differences(nodeId);
     }
 
-    /** The request's settings, as the roll writes them. */
-    private ConfigChange requested(int nodeId, Roll roll) {
+    /** The request's broker settings, with the values that the roll writes. Only the roll into migration mode counts as writing them. */
+    private ConfigChange requestedSettings(int nodeId, Roll roll) {
         if (roll.purpose() != Roll.Purpose.MIGRATION_MODE) {
             return ConfigChange.NONE;
         }
@@ -135,13 +147,16 @@ final class MigrationUpdate implements NodeUpdate {
 
     @Override
     public String savedCopy(RunContext context, int nodeId) {
-        return savedBefore(context, Roll.Purpose.MIGRATION_MODE);
+        return savedFileName(context, Roll.Purpose.MIGRATION_MODE);
     }
 
-    /** The name of the config that is saved before a roll. Nodes hold files with these names. */
-    private static String savedBefore(RunContext context, Roll.Purpose roll) {
+    /**
+     * The name under which a node's file is saved before a roll with this purpose. Nodes hold files with these names, so they must not
+     * change.
+     */
+    private static String savedFileName(RunContext context, Roll.Purpose rollPurpose) {
         String name =
-                switch (roll) {
+                switch (rollPurpose) {
                     case MIGRATION_MODE -> "zookeeper";
                     case KRAFT_MODE -> "migration";
                     case BACK_TO_MIGRATION_MODE -> "kraft";
@@ -151,7 +166,7 @@ final class MigrationUpdate implements NodeUpdate {
         return name + "-" + new MigrationJournal(context.journal()).savedBy();
     }
 
-    private String connect(int nodeId) {
+    private String requireZooKeeperConnect(int nodeId) {
         if (scope.zooKeeperConnect().isEmpty()) {
             throw new LifecycleException(
                     nodeId, "Cannot restore the settings of broker " + nodeId + ": " + RollbackChecks.NO_CONNECT, null);
@@ -159,48 +174,62 @@ final class MigrationUpdate implements NodeUpdate {
         return scope.zooKeeperConnect();
     }
 
-    private boolean restore(RunContext context, int nodeId, Roll.Purpose undone) {
-        // ZooKeeper and KRaft need different authorizers.
-        Set<String> own = new TreeSet<>(Set.of("authorizer.class.name"));
+    /** Puts back the file that was saved before the undone roll. Returns false if the node has no such file. */
+    private boolean restoreSavedFile(RunContext context, int nodeId, Roll.Purpose undone) {
+        // These keys always get their saved values, even where a later edit would be kept otherwise. The authorizer is
+        // among them because ZooKeeper and KRaft need different ones.
+        Set<String> alwaysRestoredKeys = new TreeSet<>(Set.of("authorizer.class.name"));
         if (undone == Roll.Purpose.MIGRATION_MODE || undone == Roll.Purpose.BACK_TO_ZOOKEEPER_MODE) {
-            own.addAll(scope.plan().request().brokerSettings().keySet());
+            alwaysRestoredKeys.addAll(scope.plan().request().brokerSettings().keySet());
         }
-        return new RestoredFile(context, nodeId).restore(savedBefore(context, undone), own, ConfigChange.NONE);
+        return new RestoredFile(context, nodeId).restore(savedFileName(context, undone), alwaysRestoredKeys, ConfigChange.NONE);
     }
 
-    private void undo(RunContext context, int nodeId, Roll.Purpose forward, Supplier<ConfigChange> derived) {
+    /**
+     * Takes back what a forward roll did to a broker's settings. Restores the saved file if there is one. Otherwise, as after a migration
+     * that was started by hand, applies a derived change, with a warning.
+     */
+    private void undoForwardChange(RunContext context, int nodeId, Roll.Purpose forward, Supplier<ConfigChange> derivedChange) {
         Fence fence = context.journal().fence();
-        if (restore(context, nodeId, forward)) {
+        if (restoreSavedFile(context, nodeId, forward)) {
             return;
         }
         MigrationJournal journal = new MigrationJournal(context.journal());
-        // A config is saved before it is changed, so this one was not changed.
+        // The forward restart was interrupted before it saved the file. A file is saved before it is changed, so there
+        // is nothing to undo.
         if (journal.isIntended(Action.STOP, forward, nodeId) && !journal.isDone(Action.SWAP, forward, nodeId)) {
             return;
         }
-        ConfigChange change = derived.get();
+        ConfigChange change = derivedChange.get();
         context.tracker()
                 .warn("The previous settings of broker " + nodeId + " were not saved, so they were derived: removed "
                         + change.unset() + ", set " + change.set().keySet() + ".");
         context.lifecycle().applyConfig(fence, nodeId, change);
     }
 
+    /** The last restart into migration mode starts the {@link Takeover}, during which the brokers' metadata is out of date. */
     @Override
     public Optional<String> staleMetadata(Roll roll) {
         return roll.purpose() == Roll.Purpose.MIGRATION_MODE ? takeover.get().missing() : Optional.empty();
     }
 
-    /** {@link IsrProbe} explains the fault. After the copy nothing probes for it, because the quorum ignores the znodes. */
+    /**
+     * Names the fault that {@link IsrProbe} explains. It can also occur at the copy, where no probe is possible, because the quorum ignores
+     * the znodes.
+     */
     @Override
     public Optional<String> isrRemedy() {
-        return purpose == Roll.Purpose.WITHOUT_ZOOKEEPER
+        return stepPurpose == Roll.Purpose.WITHOUT_ZOOKEEPER
                 ? Optional.empty()
                 : Optional.of(
                         "If the missing partitions have the same leader, that broker may have lost an AlterPartition"
                                 + " request: see 'A broker that stays out of the ISR' in docs/zookeeper-to-kraft.md.");
     }
 
-    /** A roll that has no opposite is reverted by a plain restart with the saved config. */
+    /**
+     * The two forward rolls of the brokers are reverted by their opposites. Any other roll is reverted by a plain restart with the saved
+     * file.
+     */
     @Override
     public Optional<Roll> revert(RunContext context, Roll roll) {
         Roll.Purpose opposite =

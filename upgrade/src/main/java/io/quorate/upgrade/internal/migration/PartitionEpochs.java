@@ -27,29 +27,36 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Makes brokers accept the partition epochs of a ZooKeeper controller after a rollback.
+ * Makes brokers accept the partition epochs of a ZooKeeper controller. {@link ControllerFailback} calls {@link #prepare} before it stops
+ * the quorum, and {@link #align} after a broker has become the controller.
  *
- * <p>That controller uses the version of a partition's state znode as the partition epoch. KRaft raises the epoch with every record,
- * but writes the znode once for all records that it publishes together, so the version falls behind. A broker that has KRaft's epoch
- * then ignores LeaderAndIsr requests for the partition, and its AlterPartition requests are rejected.
+ * <p>That controller uses the version of a partition's state znode as the partition epoch. KRaft raises the epoch with every record, but
+ * writes the znode once for all records that it publishes together, so the version falls behind. A broker that has KRaft's epoch then
+ * ignores LeaderAndIsr requests for the partition, and its AlterPartition requests are rejected.
  *
- * <p>No API shows a broker's partition epoch, so the gap is closed by trial: raise the version, raise the leader epoch, let a newly
- * elected controller send both, and ask the leader for its leader epoch. It has the new one only if the version was high enough.
+ * <p>No API shows a broker's partition epoch, so the difference is made up by trial: raise the version, raise the leader epoch, let a newly
+ * elected controller send both, and ask the leader for its leader epoch. The leader has the new one only if the version was high enough.
  * Brokers then have exactly the znode's version, so a version that was raised too far does no harm.
  *
- * <p>Every write is conditional and keeps the leader and the ISR. So it is safe while a controller is active, and safe to repeat.
+ * <p>Every write is conditional, and keeps the leader and the ISR, except that of an {@link IsrProbe} partition. So it is safe while a
+ * controller is active, and safe to repeat.
  */
 final class PartitionEpochs {
-    /** Covers the usual gap: one directory assignment for each replica of a new partition. */
-    private static final int MARGIN = 4;
+    /**
+     * How many versions {@link #prepare} adds. Covers the usual difference: one directory assignment for each replica of a new partition.
+     */
+    private static final int VERSION_MARGIN = 4;
 
-    /** With the writes doubling each time, this covers a gap of 500. */
-    private static final int ATTEMPTS = 7;
+    /** The number of writes doubles after each failed attempt, so these attempts cover a difference of 500. */
+    private static final int MAX_ATTEMPTS = 7;
 
-    /** How long a new controller gets to reach the brokers, times the number of the attempt. Too short only costs an attempt. */
-    private static final Duration GRACE = Duration.ofSeconds(10);
+    /**
+     * How long a new controller gets to reach the brokers, multiplied by the number of the attempt. A wait that is too short only costs an
+     * attempt.
+     */
+    private static final Duration BASE_LEADER_WAIT = Duration.ofSeconds(10);
 
-    private static final int SAMPLE = 10;
+    private static final int SAMPLE_SIZE = 10;
 
     private static final Pattern LEADER_EPOCH = Pattern.compile("(\"leader_epoch\"\\s*:\\s*)(\\d+)");
     private static final Pattern NO_LEADER = Pattern.compile("\"leader\"\\s*:\\s*-");
@@ -62,24 +69,31 @@ final class PartitionEpochs {
         this.zooKeeper = zooKeeper;
     }
 
-    /** Does most of the writes while the quorum is still active: it ignores znode versions, so they disturb nothing. */
+    /**
+     * Raises the version of every state znode while the quorum is still active. The quorum ignores these versions, so most of the writes
+     * can be made here without disturbing anything.
+     */
     void prepare() {
-        raiseVersions(zooKeeper.readPartitionStates(partitions()), MARGIN);
+        raiseVersions(zooKeeper.readPartitionStates(readAllPartitions()), VERSION_MARGIN);
     }
 
-    /** Whether partition states can be read. Also rewrites some unchanged, which fails without write access. */
+    /** Returns whether partition states can be read. Also writes a sample back unchanged, which fails without write access. */
     boolean isAccessible() {
-        Set<TopicPartition> sample = partitions().stream().limit(SAMPLE).collect(Collectors.toSet());
+        Set<TopicPartition> sample = readAllPartitions().stream().limit(SAMPLE_SIZE).collect(Collectors.toSet());
         Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(sample);
         raiseVersions(states, 1);
-        // The sample may consist of partitions that Kafka failed to write.
+        // An empty result does not prove that reads fail: Kafka may have failed to write the sampled partitions. So
+        // try all partitions, and then check whether the sample's znodes exist at all.
         return sample.isEmpty()
                 || !states.isEmpty()
-                || !zooKeeper.readPartitionStates(partitions()).isEmpty()
+                || !zooKeeper.readPartitionStates(readAllPartitions()).isEmpty()
                 || areMissing(zooKeeper, sample);
     }
 
-    /** Tells state znodes that do not exist from those that {@code readPartitionStates} cannot read. */
+    /**
+     * Whether ZooKeeper confirms that none of these partitions has a state znode. An empty result of {@code readPartitionStates} does not
+     * show that, because it can also mean that the znodes cannot be read.
+     */
     static boolean areMissing(ZooKeeperNodes zooKeeper, Set<TopicPartition> partitions) {
         Set<String> paths = partitions.stream()
                 .map(each -> "/brokers/topics/" + each.topic() + "/partitions/" + each.partition() + "/state")
@@ -88,13 +102,16 @@ final class PartitionEpochs {
     }
 
     /**
-     * Returns when every leader has accepted the ZooKeeper controller's state. {@code election} forces a controller failover. The
-     * result is the brokers that still cannot change an ISR.
+     * Repeats the trial that the class comment describes until every leader has accepted the ZooKeeper controller's state. Ends the run if
+     * some leaders still refuse it after the last attempt. Only warns if no partition state can be read.
+     *
+     * @param forceElection forces a controller failover, and waits for the new controller
+     * @return the brokers that still cannot change an ISR, as found by the {@link IsrProbe}
      */
-    Set<Integer> align(Runnable election) {
-        Set<TopicPartition> pending = partitions();
-        Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(pending);
-        if (states.isEmpty() && !pending.isEmpty()) {
+    Set<Integer> align(Runnable forceElection) {
+        Set<TopicPartition> allPartitions = readAllPartitions();
+        Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(allPartitions);
+        if (states.isEmpty() && !allPartitions.isEmpty()) {
             context.tracker()
                     .warn("Partition epochs were not aligned, because no partition state could be read from ZooKeeper."
                             + " Some partitions may be unavailable or under-replicated until all their brokers have"
@@ -103,15 +120,16 @@ final class PartitionEpochs {
             return Set.of();
         }
         for (int attempt = 1; !states.isEmpty(); attempt++) {
-            // A controller reads the znodes only when it is elected, and brokers ignore a leader epoch that they have.
-            states = rewrite(states, (partition, json) -> withNextLeaderEpoch(IsrProbe.shrink(partition, json)));
-            election.run();
-            Set<TopicPartition> behind = awaitLeaders(states, GRACE.multipliedBy(attempt));
+            // Raise the leader epochs, because brokers ignore one that they already have. Then force an election,
+            // because a controller reads the znodes only when it is elected.
+            states = rewriteStates(states, (partition, json) -> withNextLeaderEpoch(IsrProbe.shrink(partition, json)));
+            forceElection.run();
+            Set<TopicPartition> behind = awaitLeaderEpochs(states, BASE_LEADER_WAIT.multipliedBy(attempt));
             if (behind.isEmpty()) {
                 context.tracker().note("Every partition leader has accepted the partition epoch from ZooKeeper");
                 return IsrProbe.stuckLeaders(context);
             }
-            if (attempt == ATTEMPTS) {
+            if (attempt == MAX_ATTEMPTS) {
                 throw new RunStoppedException(
                         Outcome.BLOCKED,
                         List.of(
@@ -120,33 +138,40 @@ final class PartitionEpochs {
                                 "Check their state-change logs, then repeat the call to continue."));
             }
             context.tracker().note("Raising the partition epoch in ZooKeeper further for " + describe(behind));
-            raiseVersions(zooKeeper.readPartitionStates(behind), MARGIN << attempt);
-            // Each broker leads a partition of the probe topic, which shows that it follows the next controller.
-            Set<TopicPartition> again = new HashSet<>(behind);
+            raiseVersions(zooKeeper.readPartitionStates(behind), VERSION_MARGIN << attempt);
+            // Retry the partitions that are behind, and those of the probe topic. Each broker leads one of the latter,
+            // which shows that it follows the next controller.
+            Set<TopicPartition> toRetry = new HashSet<>(behind);
             states.keySet().stream()
                     .filter(partition -> partition.topic().equals(ControllerProbe.TOPIC))
-                    .forEach(again::add);
-            states = zooKeeper.readPartitionStates(again);
+                    .forEach(toRetry::add);
+            states = zooKeeper.readPartitionStates(toRetry);
         }
         return Set.of();
     }
 
-    private Set<TopicPartition> partitions() {
+    private Set<TopicPartition> readAllPartitions() {
         return new HashSet<>(LeaderCalls.partitions(new RequiredReads(context)
                 .read("the topics", () -> context.gateway().observeReplicas().topics())
                 .values()));
     }
 
-    /** One write for each znode at a time: in a longer chain, a later write would match the version of a controller's write, and undo it. */
-    private void raiseVersions(Map<TopicPartition, PartitionState> read, int writes) {
-        Map<TopicPartition, PartitionState> states = read;
+    /**
+     * Raises each znode's version by writing it back unchanged, {@code writes} times. Only one write for each znode is in flight: in a
+     * chain of writes, a later one would match the version that a controller's write has produced, and undo that write.
+     */
+    private void raiseVersions(Map<TopicPartition, PartitionState> initialStates, int writes) {
+        Map<TopicPartition, PartitionState> states = initialStates;
         for (int write = 0; write < writes && !states.isEmpty(); write++) {
-            states = rewrite(states, (partition, json) -> json);
+            states = rewriteStates(states, (partition, json) -> json);
         }
     }
 
-    /** Returns the states afterwards. A znode that the controller has changed meanwhile is left as it is, and read again. */
-    private Map<TopicPartition, PartitionState> rewrite(
+    /**
+     * Writes each changed state if its znode still has the version that was read, and returns the states afterwards. A znode that the
+     * controller has changed meanwhile is left as it is, and read again.
+     */
+    private Map<TopicPartition, PartitionState> rewriteStates(
             Map<TopicPartition, PartitionState> states, BiFunction<TopicPartition, String, String> change) {
         Map<TopicPartition, PartitionState> wanted = new HashMap<>();
         states.forEach((partition, state) ->
@@ -167,24 +192,30 @@ final class PartitionEpochs {
         return after;
     }
 
-    /** Returns the partitions whose leader still has an older leader epoch than the znode. */
-    private Set<TopicPartition> awaitLeaders(Map<TopicPartition, PartitionState> states, Duration timeout) {
-        Map<TopicPartition, Integer> awaited = new HashMap<>();
+    /**
+     * Waits until each leader uses the leader epoch of its znode, and returns the partitions for which it still has an older one at the
+     * timeout. Partitions without a leader are not awaited.
+     */
+    private Set<TopicPartition> awaitLeaderEpochs(Map<TopicPartition, PartitionState> states, Duration timeout) {
+        Map<TopicPartition, Integer> awaitedEpochs = new HashMap<>();
         states.forEach((partition, state) -> {
             if (!NO_LEADER.matcher(state.json()).find()) {
-                awaited.put(partition, Integer.valueOf(leaderEpoch(state.json()).group(2)));
+                awaitedEpochs.put(partition, Integer.valueOf(matchLeaderEpoch(state.json()).group(2)));
             }
         });
         return context.poller()
                 .timeout(timeout)
-                .until("every leader to accept its partition epoch", () -> dropAccepted(awaited), Set::isEmpty)
+                .until("every leader to accept its partition epoch", () -> pollAndRemoveAccepted(awaitedEpochs), Set::isEmpty)
                 .last();
     }
 
-    private Set<TopicPartition> dropAccepted(Map<TopicPartition, Integer> awaited) {
+    /**
+     * Removes the partitions whose leader has reached the awaited epoch, or that no longer exist, from the map. Returns those that remain.
+     */
+    private Set<TopicPartition> pollAndRemoveAccepted(Map<TopicPartition, Integer> awaitedEpochs) {
         try {
-            Map<TopicPartition, Integer> actual = context.gateway().leaderEpochs(Set.copyOf(awaited.keySet()));
-            awaited.entrySet()
+            Map<TopicPartition, Integer> actual = context.gateway().leaderEpochs(Set.copyOf(awaitedEpochs.keySet()));
+            awaitedEpochs.entrySet()
                     .removeIf(entry -> actual.getOrDefault(entry.getKey(), Integer.MAX_VALUE) >= entry.getValue());
         } catch (KafkaException e) {
             if (!AdminErrors.isTransient(e)) {
@@ -194,17 +225,17 @@ final class PartitionEpochs {
                                 + ". Fix that, then repeat the call to continue.");
             }
         }
-        return Set.copyOf(awaited.keySet());
+        return Set.copyOf(awaitedEpochs.keySet());
     }
 
     private static String withNextLeaderEpoch(String json) {
-        Matcher epoch = leaderEpoch(json);
+        Matcher epoch = matchLeaderEpoch(json);
         return json.substring(0, epoch.start(2))
                 + (Integer.parseInt(epoch.group(2)) + 1)
                 + json.substring(epoch.end(2));
     }
 
-    private static Matcher leaderEpoch(String json) {
+    private static Matcher matchLeaderEpoch(String json) {
         Matcher epoch = LEADER_EPOCH.matcher(json);
         if (!epoch.find()) {
             throw new RunStoppedException(

@@ -13,23 +13,24 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Repeats a call while ZooKeeper does not respond. During a rollback the cluster has no controller for a moment, and a run that ended
- * there would leave it so. Every call is idempotent.
+ * Repeats a call while ZooKeeper does not respond, and ends the run only after the node timeout. The checks and steps of this package reach
+ * ZooKeeper through this class. During a rollback the cluster has no controller for a moment, and a run that ended there on one failed call
+ * would leave it so. Every call is idempotent.
  */
 record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements ZooKeeperNodes {
     @Override
     public Optional<String> read(Place place) {
-        return answered(() -> nodes.read(place));
+        return retryUntilAnswered(() -> nodes.read(place));
     }
 
     @Override
     public Optional<String> readClusterId() {
-        return answered(nodes::readClusterId);
+        return retryUntilAnswered(nodes::readClusterId);
     }
 
     @Override
     public void writeControllerEpoch(long epoch) {
-        answered(() -> {
+        retryUntilAnswered(() -> {
             nodes.writeControllerEpoch(epoch);
             return true;
         });
@@ -37,7 +38,7 @@ record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements Zo
 
     @Override
     public void delete(Place place) {
-        answered(() -> {
+        retryUntilAnswered(() -> {
             nodes.delete(place);
             return true;
         });
@@ -45,20 +46,20 @@ record RetryingZooKeeper(ZooKeeperNodes nodes, RunContext context) implements Zo
 
     @Override
     public Map<TopicPartition, PartitionState> readPartitionStates(Set<TopicPartition> partitions) {
-        return answered(() -> nodes.readPartitionStates(partitions));
+        return retryUntilAnswered(() -> nodes.readPartitionStates(partitions));
     }
 
     @Override
     public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
-        return answered(() -> nodes.writePartitionStates(states));
+        return retryUntilAnswered(() -> nodes.writePartitionStates(states));
     }
 
     @Override
     public Map<String, Optional<String>> readAll(Set<String> paths) {
-        return answered(() -> nodes.readAll(paths));
+        return retryUntilAnswered(() -> nodes.readAll(paths));
     }
 
-    private <T> T answered(Supplier<T> call) {
+    private <T> T retryUntilAnswered(Supplier<T> call) {
         List<T> answer = new ArrayList<>();
         context.await("ZooKeeper to respond", context.settings().nodeTimeout(), () -> {
             try {

@@ -14,13 +14,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Everything that a rollback needs later is checked before it stops the first node. */
+/**
+ * Checks that a rollback can be completed: the migration is not finalized, every KRaft broker can return to ZooKeeper, and the partition
+ * states in ZooKeeper can be rewritten. {@link MigrationRollback} calls these checks while it chooses a step. Without them, an obstacle
+ * would show only after brokers or the quorum had been stopped.
+ */
 final class RollbackChecks {
     static final String NO_CONNECT = "its previous settings were not saved, and zookeeper.connect is neither in"
             + " the plan nor readable from a controller. Add it to the request with"
             + " controllerSetting, plan again and call rollBack with the new plan.";
 
-    private static final int FINALIZED = 3;
+    /** The value of the active controller's {@code ZkMigrationState} metric after the finalization. */
+    private static final int FINALIZED_STATE = 3;
 
     private final MigrationAccess access;
     private final RunContext context;
@@ -32,9 +37,12 @@ final class RollbackChecks {
         this.journal = new MigrationJournal(context.journal());
     }
 
-    /** One controller without the flag is enough: it finalizes the migration as soon as it is elected. */
+    /**
+     * Refuses a migration that is finalized, or may be. While brokers are in KRaft mode, one controller without the migration flag is
+     * enough, because it finalizes the migration as soon as it is elected.
+     */
     static void requireNotFinalized(MigrationSigns signs) {
-        if (signs.state().equals(OptionalInt.of(FINALIZED))
+        if (signs.state().equals(OptionalInt.of(FINALIZED_STATE))
                 || signs.phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
             MigrationChecks.refuse(List.of("the migration is finalized and cannot be rolled back"));
         }
@@ -47,26 +55,31 @@ final class RollbackChecks {
         }
     }
 
-    /** After the brokers have left ZooKeeper, only the controllers know where it is. */
+    /**
+     * Returns the scope with the {@code zookeeper.connect} of a running controller, if the scope lacks it and one reports it. After the
+     * brokers have left ZooKeeper, only the controllers know where it is.
+     */
     MigrationScope withZooKeeperConnect(MigrationScope scope) {
         if (!scope.zooKeeperConnect().isEmpty()) {
             return scope;
         }
         for (int node : scope.controllers()) {
             if (context.lifecycle().status(node).isRunning()) {
-                String found =
+                String zooKeeperConnect =
                         access.details().controllerConfig(node).orElse(Map.of()).getOrDefault("zookeeper.connect", "");
-                if (!found.isEmpty()) {
-                    return new MigrationScope(scope.plan(), scope.brokers(), found);
+                if (!zooKeeperConnect.isEmpty()) {
+                    return new MigrationScope(scope.plan(), scope.brokers(), zooKeeperConnect);
                 }
             }
         }
         return scope;
     }
 
+    /** Refuses the rollback if a broker in KRaft mode cannot be given the settings of migration mode, or would not start on its storage. */
     void requireReversibleBrokers(MigrationScope scope, MigrationSigns signs) {
         List<String> problems = new ArrayList<>();
         for (int node : signs.in(BrokerMode.KRAFT)) {
+            // This run moved the broker to KRaft mode, and saved its previous file first.
             if (journal.isDone(Action.SWAP, Roll.Purpose.KRAFT_MODE, node)) {
                 continue;
             }
@@ -77,13 +90,17 @@ final class RollbackChecks {
                                 + " storage that was formatted for KRaft. Move its replicas to other brokers, stop it, unregister"
                                 + " it (Reassignments.unregister) and repeat the call; add it again with empty storage afterwards");
             } else if (scope.zooKeeperConnect().isEmpty()) {
+                // Without a saved file, the broker's settings must be derived, which needs zookeeper.connect.
                 problems.add("broker " + node + " cannot be rolled back: " + NO_CONNECT);
             }
         }
         MigrationChecks.refuse(problems);
     }
 
-    /** An implementation that predates these methods must keep working, so it only gets a warning. */
+    /**
+     * Requires the access to partition states that {@link PartitionEpochs} needs. A {@code ZooKeeperNodes} that was written before those
+     * methods existed must keep working, so it only causes a warning. It is recognized by not returning the cluster id either.
+     */
     void requirePartitionStates(MigrationSteps steps) {
         if (steps.partitionEpochs().isAccessible()) {
             return;

@@ -7,14 +7,21 @@ import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 
-/** Ends a run whose steps have no effect, which would otherwise restart the same nodes for ever. */
+/**
+ * Ends a run that chooses the same step twice in a row for the same brokers. The loops of {@link MigrationRun} and
+ * {@link MigrationRollback} call it before each step. They choose steps from what the nodes report, so a step without effect would
+ * otherwise restart the same nodes for ever.
+ */
 final class StepHistory {
-    private List<Object> last = List.of();
+    private List<Object> lastStepAndBrokers = List.of();
 
-    /** The same step is expected again if a broker was added meanwhile. */
+    /**
+     * Remembers the step, or ends the run if it repeats the last one. A repeat is allowed if the brokers have changed, as when one was
+     * added.
+     */
     void add(MigrationStep step, MigrationSigns signs) {
-        List<Object> next = List.of(step, signs.brokers().keySet());
-        if (next.equals(last)) {
+        List<Object> stepAndBrokers = List.of(step, signs.brokers().keySet());
+        if (stepAndBrokers.equals(lastStepAndBrokers)) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(
@@ -23,6 +30,6 @@ final class StepHistory {
                             "The nodes report: " + signs.describe() + ".",
                             "Check that they read the config files that the lifecycle writes."));
         }
-        last = next;
+        lastStepAndBrokers = stepAndBrokers;
     }
 }

@@ -14,11 +14,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Watches the controllers take over. From their claim in ZooKeeper until their first call to the brokers, the brokers have no controller and
- * report old or empty metadata. A slow copy looks the same as a failed call, so only a controller's log can tell them apart.
+ * Watches the KRaft quorum take over from the ZooKeeper controller, and recognizes a takeover that has failed. The run asks it while a
+ * broker rejoins in migration mode, before the first restart in KRaft mode, and at the beginning of a start or a rollback.
+ *
+ * <p>From the quorum's claim of {@code /controller} until its first call to the brokers, the brokers have no controller, and report old or
+ * empty metadata. A slow copy looks the same as a failed call, so only a controller's log can tell them apart. Without this class, the run
+ * would wait for its timeout during an outage, and then blame another cause.
  */
 record Takeover(RunContext context, MigrationScope scope, ControllerFailback failback) {
-    private static final String KEY = "takeover";
+    /** In the journal, the intent means that the brokers were found waiting for the quorum, and the result that they have heard from it. */
+    private static final String JOURNAL_KEY = "takeover";
 
     /** Kafka 3.9 logs these errors if it cannot build its client, cannot log in, or is not authorized. */
     private static final Pattern FAILED_CALL = Pattern.compile(
@@ -28,11 +33,15 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
             + " plan again and call start, which restarts the controllers, or call rollBack. Both accept a plan whose"
             + " checks fail because of the outage";
 
-    /** What the brokers are waiting for, if anything. Ends the run if waiting cannot help. */
+    /**
+     * Describes what the brokers are waiting for. Empty if they reach a controller, or if the quorum has not taken over. Records the
+     * beginning and the end of the wait in the journal. Ends the run if a controller logs that it cannot call the brokers, because waiting
+     * cannot help then.
+     */
     Optional<String> missing() {
         if (brokersReachAController()) {
             if (isPending()) {
-                context.journal().done(Action.MIGRATION, KEY, Map.of());
+                context.journal().done(Action.MIGRATION, JOURNAL_KEY, Map.of());
             }
             return Optional.empty();
         }
@@ -40,7 +49,7 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
             return Optional.empty();
         }
         recordPending();
-        logged(FAILED_CALL).ifPresent(error -> {
+        findLoggedError(FAILED_CALL).ifPresent(error -> {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     List.of(
@@ -50,7 +59,7 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
                             "Do not restart any broker. To end the outage, " + REMEDY + "."));
         });
         return Optional.of("the controllers have taken over, but the brokers have not heard from them"
-                + logged(Pattern.compile(".+"))
+                + findLoggedError(Pattern.compile(".+"))
                         .map(error -> " (the log of " + error + ")")
                         .orElse("")
                 + ". The copy of a large cluster can take minutes. If the controllers log that they cannot call the brokers, "
@@ -62,29 +71,35 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
                 .toList());
     }
 
-    /** Whether an earlier call left the brokers without a controller, and they still have none. */
+    /**
+     * Whether the quorum is in charge and the brokers reach no controller, after the journal or a controller's log has shown trouble with
+     * the takeover.
+     */
     boolean isStuck() {
-        return (isPending() || logged(FAILED_CALL).isPresent())
+        return (isPending() || findLoggedError(FAILED_CALL).isPresent())
                 && failback.isQuorumInCharge()
                 && !brokersReachAController();
     }
 
-    /** Outlasts the error in the log, which a restart of the controllers clears. */
+    /**
+     * Records that the brokers are waiting. The record outlasts the error in a controller's log, which a restart of the controllers clears.
+     */
     void recordPending() {
         if (!isPending()) {
-            context.journal().intend(Action.MIGRATION, KEY, Map.of());
+            context.journal().intend(Action.MIGRATION, JOURNAL_KEY, Map.of());
         }
     }
 
+    /** Whether this run has ever found the brokers waiting for the quorum, even if that wait is over. */
     boolean wasDelayed() {
-        return context.journal().isIntended(Action.MIGRATION, KEY);
+        return context.journal().isIntended(Action.MIGRATION, JOURNAL_KEY);
     }
 
     private boolean isPending() {
-        return wasDelayed() && !context.journal().isDone(Action.MIGRATION, KEY);
+        return wasDelayed() && !context.journal().isDone(Action.MIGRATION, JOURNAL_KEY);
     }
 
-    /** Only the active controller can list reassignments. */
+    /** Tests the connection with a read of the reassignments, because only the active controller can list them. */
     private boolean brokersReachAController() {
         try {
             return context.gateway().observe().reassignments().gaps().stream()
@@ -94,7 +109,8 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
         }
     }
 
-    private Optional<String> logged(Pattern message) {
+    /** The last matching error in the log of the first running controller that has one. */
+    private Optional<String> findLoggedError(Pattern message) {
         return scope.controllers().stream()
                 .filter(node -> context.status(node).isRunning())
                 .flatMap(node -> ServerLog.lastError(context.lifecycle(), node, message)

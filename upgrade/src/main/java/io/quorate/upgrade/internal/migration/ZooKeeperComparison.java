@@ -26,17 +26,34 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Compares the topic ids, the partitions and the configs that delete records in ZooKeeper with KRaft's. Warns of what it cannot read. */
+/**
+ * Finds where ZooKeeper differs from KRaft in topic ids, in partitions, and in the configs that delete records. {@link ZooKeeperSync} calls
+ * it before and after a sync. After a rollback ZooKeeper's values apply, so an unnoticed difference could lose a topic or its records.
+ *
+ * <p>The topics are read from the brokers, and the configs from the controllers. Znodes that cannot be read or compared only cause a
+ * warning.
+ */
 record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, MigrationAccess.Details controllers) {
-    /** {@code repair} has the commands for the ZooKeeper shell without which Kafka's sync would fail, or delete the topic. */
+    /**
+     * One difference between ZooKeeper and KRaft.
+     *
+     * @param text the sentence that describes it to the operator
+     * @param repair the commands for the ZooKeeper shell without which Kafka's sync would fail, or delete the topic; empty if the sync
+     *     needs no help
+     */
     record Difference(String text, List<String> repair) {}
 
-    private static final String TOPICS = "/brokers/topics/";
-    private static final String CONFIGS = "/config/topics/";
-    private static final String DEFAULTS = "/config/brokers/<default>";
-    private static final String NO_LEADER =
+    private static final String TOPICS_PATH = "/brokers/topics/";
+    private static final String TOPIC_CONFIGS_PATH = "/config/topics/";
+    private static final String CLUSTER_DEFAULTS_PATH = "/config/brokers/<default>";
+
+    /** The state, without a leader, with which the operator creates a missing state znode. The sync then overwrites it. */
+    private static final String LEADERLESS_STATE =
             "{\"version\":1,\"controller_epoch\":0,\"leader\":-1,\"leader_epoch\":0,\"isr\":[]}";
-    private static final Pattern ASSIGNED = Pattern.compile("\"(\\d+)\"\\s*:\\s*\\[");
+
+    /** Matches a partition's number and the start of its list of replicas in a topic's znode, such as <code>"0":[</code>. */
+    private static final Pattern ASSIGNED_PARTITION = Pattern.compile("\"(\\d+)\"\\s*:\\s*\\[");
+
     private static final List<String> TOPIC_KEYS = List.of(
             "cleanup.policy",
             "retention.ms",
@@ -47,141 +64,157 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
             "min.compaction.lag.ms",
             "max.compaction.lag.ms",
             "remote.storage.enable");
-    private static final List<String> DEFAULT_KEYS =
+    private static final List<String> CLUSTER_DEFAULT_KEYS =
             List.of("log.cleanup.policy", "log.retention.ms", "log.retention.bytes");
 
     /** How long a change may be on its way to ZooKeeper or to the brokers. */
-    private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
+    private static final Duration PROPAGATION_TIME = Duration.ofSeconds(10);
 
-    /** Only what every read shows, so that a cluster that keeps changing is not refused. */
+    /**
+     * Returns the differences in topics and configs that last. If the first read finds some, it reads again for a while, and keeps only
+     * those that every read shows. So a cluster that keeps changing is not refused.
+     */
     List<Difference> differences() {
-        List<Difference> lasting = read(this::configDifferences);
+        List<Difference> lasting = readAndCompare(this::configDifferences);
         return lasting.isEmpty()
                 ? lasting
                 : context.poller()
-                        .timeout(IN_FLIGHT)
+                        .timeout(PROPAGATION_TIME)
                         .until(
                                 "ZooKeeper to match KRaft",
                                 () -> {
-                                    lasting.retainAll(new HashSet<>(read(this::configDifferences)));
+                                    lasting.retainAll(new HashSet<>(readAndCompare(this::configDifferences)));
                                     return lasting;
                                 },
                                 List::isEmpty)
                         .last();
     }
 
-    /** Does not need the controllers. */
+    /** Compares only the topics, in one read. Does not need the controllers. */
     List<Difference> topicDifferences() {
-        return read(znodes -> List.of());
+        return readAndCompare(znodes -> List.of());
     }
 
-    private List<Difference> read(Function<Map<String, Optional<String>>, List<Difference>> configs) {
+    /**
+     * Reads the topics and their znodes once. Returns the differences in topics, and those that {@code compareConfigs} finds in the znodes.
+     */
+    private List<Difference> readAndCompare(Function<Map<String, Optional<String>>, List<Difference>> compareConfigs) {
         Map<String, Topic> topics = new TreeMap<>(new RequiredReads(context)
                 .read("the topics", () -> context.gateway().observeReplicas().topics()));
-        Set<String> paths = new TreeSet<>(Set.of(DEFAULTS));
-        topics.keySet().forEach(name -> paths.addAll(List.of(TOPICS + name, CONFIGS + name)));
+        Set<String> paths = new TreeSet<>(Set.of(CLUSTER_DEFAULTS_PATH));
+        topics.keySet().forEach(name -> paths.addAll(List.of(TOPICS_PATH + name, TOPIC_CONFIGS_PATH + name)));
         Map<String, Optional<String>> znodes = zooKeeper.readAll(Set.copyOf(paths));
         paths.removeAll(znodes.keySet());
-        warnOf(paths, "ZooKeeper's ACLs hide them, or this ZooKeeperNodes does not implement readAll");
-        Set<TopicPartition> all = topics.values().stream()
-                .flatMap(topic -> partitions(topic, znodes))
+        warnOfUncomparedZnodes(paths, "ZooKeeper's ACLs hide them, or this ZooKeeperNodes does not implement readAll");
+        Set<TopicPartition> allPartitions = topics.values().stream()
+                .flatMap(topic -> knownPartitions(topic, znodes))
                 .collect(Collectors.toSet());
-        Set<TopicPartition> states = zooKeeper.readPartitionStates(all).keySet();
+        Set<TopicPartition> partitionsWithState = zooKeeper.readPartitionStates(allPartitions).keySet();
         List<Difference> found = new ArrayList<>();
-        if (!states.isEmpty() || PartitionEpochs.areMissing(zooKeeper, all)) {
-            topics.values().forEach(topic -> compare(topic, znodes, states).ifPresent(found::add));
+        // If the states exist but cannot be read, skip the topics: every one would look missing.
+        if (!partitionsWithState.isEmpty() || PartitionEpochs.areMissing(zooKeeper, allPartitions)) {
+            topics.values().forEach(topic -> compareTopic(topic, znodes, partitionsWithState).ifPresent(found::add));
         }
-        found.addAll(configs.apply(znodes));
+        found.addAll(compareConfigs.apply(znodes));
         return found;
     }
 
-    /** Brokers in migration mode miss what ZooKeeper misses. A sync that fails on added partitions shows them in the topic's znode. */
-    private static Stream<TopicPartition> partitions(Topic topic, Map<String, Optional<String>> znodes) {
-        int assigned = assigned(
-                znodes.getOrDefault(TOPICS + topic.name(), Optional.empty()).orElse(""));
-        return IntStream.range(0, Math.max(topic.partitionCount(), assigned))
+    /**
+     * The partitions that the brokers or the topic's znode know. The brokers' count is not enough: in migration mode they miss the changes
+     * that ZooKeeper misses, whereas a sync that fails on added partitions leaves them in the topic's znode.
+     */
+    private static Stream<TopicPartition> knownPartitions(Topic topic, Map<String, Optional<String>> znodes) {
+        int countInZnode = countAssignedPartitions(
+                znodes.getOrDefault(TOPICS_PATH + topic.name(), Optional.empty()).orElse(""));
+        return IntStream.range(0, Math.max(topic.partitionCount(), countInZnode))
                 .mapToObj(index -> new TopicPartition(topic.name(), index));
     }
 
-    private static int assigned(String json) {
-        return (int) ASSIGNED.matcher(json)
+    private static int countAssignedPartitions(String json) {
+        return (int) ASSIGNED_PARTITION.matcher(json)
                 .results()
                 .map(match -> match.group(1))
                 .distinct()
                 .count();
     }
 
-    private static Optional<Difference> compare(
-            Topic topic, Map<String, Optional<String>> znodes, Set<TopicPartition> states) {
-        String path = TOPICS + topic.name();
+    /** Compares one topic with its znodes. {@code partitionsWithState} are the partitions that have a state znode. */
+    private static Optional<Difference> compareTopic(
+            Topic topic, Map<String, Optional<String>> znodes, Set<TopicPartition> partitionsWithState) {
+        String path = TOPICS_PATH + topic.name();
         Optional<String> json = znodes.getOrDefault(path, Optional.empty());
-        List<Integer> missing = partitions(topic, znodes)
-                .filter(partition -> !states.contains(partition))
+        List<Integer> partitionsWithoutState = knownPartitions(topic, znodes)
+                .filter(partition -> !partitionsWithState.contains(partition))
                 .map(TopicPartition::partition)
                 .toList();
-        boolean hasNoState = partitions(topic, znodes).noneMatch(states::contains);
-        Optional<String> otherId = json.flatMap(text -> field(text, "topic_id"))
+        boolean hasNoState = knownPartitions(topic, znodes).noneMatch(partitionsWithState::contains);
+        Optional<String> otherId = json.flatMap(text -> jsonStringField(text, "topic_id"))
                 .filter(id -> !topic.id().equals(Uuid.ZERO_UUID)
                         && !id.equals(topic.id().toString()));
-        List<String> repair = new ArrayList<>();
+        List<String> repairCommands = new ArrayList<>();
         String text;
         if (hasNoState || otherId.isPresent()) {
+            // ZooKeeper lacks the topic, or has another one with the same name.
             text = otherId.map(id -> "has id " + topic.id() + ", but " + id + " in ZooKeeper")
                     .orElse("is missing in ZooKeeper");
-            // The sync creates a topic only if neither of its znodes exists.
-            Stream.of(path, CONFIGS + topic.name())
+            // The sync creates a topic only if neither of its znodes exists, so any that remain must be deleted. A
+            // znode that could not be read is taken to exist if the topic's znode does.
+            Stream.of(path, TOPIC_CONFIGS_PATH + topic.name())
                     .filter(znode -> znodes.getOrDefault(znode, json).isPresent())
-                    .forEach(znode -> repair.add("deleteall " + znode));
-        } else if (!missing.isEmpty()) {
-            text = "lacks " + Text.named("partition", missing) + " in ZooKeeper";
-            // The sync overwrites the state of an added partition, but does not create it.
-            for (int index : missing) {
-                repair.add("create " + path + "/partitions/" + index);
-                repair.add("create " + path + "/partitions/" + index + "/state " + NO_LEADER);
+                    .forEach(znode -> repairCommands.add("deleteall " + znode));
+        } else if (!partitionsWithoutState.isEmpty()) {
+            text = "lacks " + Text.named("partition", partitionsWithoutState) + " in ZooKeeper";
+            // The sync overwrites the state znode of an added partition, but does not create it.
+            for (int index : partitionsWithoutState) {
+                repairCommands.add("create " + path + "/partitions/" + index);
+                repairCommands.add("create " + path + "/partitions/" + index + "/state " + LEADERLESS_STATE);
             }
-        } else if (json.isPresent() && assigned(json.get()) < topic.partitionCount()) {
-            text = "has " + topic.partitionCount() + " partitions, but " + assigned(json.get()) + " in ZooKeeper";
+        } else if (json.isPresent() && countAssignedPartitions(json.get()) < topic.partitionCount()) {
+            // Every state znode exists, and only the topic's own znode is out of date. That needs no commands.
+            text = "has " + topic.partitionCount() + " partitions, but " + countAssignedPartitions(json.get()) + " in ZooKeeper";
         } else {
             return Optional.empty();
         }
-        return Optional.of(new Difference("Topic " + topic.name() + " " + text + ".", repair));
+        return Optional.of(new Difference("Topic " + topic.name() + " " + text + ".", repairCommands));
     }
 
+    /** Compares the retention and cleanup configs in the znodes of topics and of the cluster's defaults with the controllers' values. */
     private List<Difference> configDifferences(Map<String, Optional<String>> znodes) {
         Map<ConfigResource, String> paths = znodes.keySet().stream()
-                .filter(path -> !path.startsWith(TOPICS))
+                .filter(path -> !path.startsWith(TOPICS_PATH))
                 .collect(Collectors.toMap(
-                        path -> path.equals(DEFAULTS)
+                        path -> path.equals(CLUSTER_DEFAULTS_PATH)
                                 ? new ConfigResource(ConfigResource.Type.BROKER, "")
-                                : ConfigCalls.topic(path.substring(CONFIGS.length())),
+                                : ConfigCalls.topic(path.substring(TOPIC_CONFIGS_PATH.length())),
                         path -> path));
         var inKraft = controllers.dynamicConfigs(Set.copyOf(paths.keySet()));
         List<Difference> found = new ArrayList<>();
         inKraft.orElse(Map.of()).forEach((resource, values) -> {
             String json = znodes.getOrDefault(paths.remove(resource), Optional.empty())
                     .orElse("");
-            for (String key : resource.isDefault() ? DEFAULT_KEYS : TOPIC_KEYS) {
-                String wanted = values.getOrDefault(key, "not set");
-                String stored = field(json, key).orElse("not set");
-                if (!parsed(wanted).equalsIgnoreCase(parsed(stored))) {
+            for (String key : resource.isDefault() ? CLUSTER_DEFAULT_KEYS : TOPIC_KEYS) {
+                String kraftValue = values.getOrDefault(key, "not set");
+                String zooKeeperValue = jsonStringField(json, key).orElse("not set");
+                if (!normalizeValue(kraftValue).equalsIgnoreCase(normalizeValue(zooKeeperValue))) {
                     found.add(new Difference(
                             "Config " + key + " of "
                                     + (resource.isDefault() ? "the cluster" : "topic " + resource.name()) + " is "
-                                    + wanted + ", but " + stored + " in ZooKeeper.",
+                                    + kraftValue + ", but " + zooKeeperValue + " in ZooKeeper.",
                             List.of()));
                 }
             }
         });
+        // The loop above has removed every resource that the controllers described, so the rest was not compared.
         inKraft.gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                 .findFirst()
-                .ifPresent(gap -> warnOf(
+                .ifPresent(gap -> warnOfUncomparedZnodes(
                         new TreeSet<>(paths.values()),
                         "the controllers did not describe them: " + Text.withoutPeriod(gap.cause())));
         return found;
     }
 
-    private static Optional<String> field(String json, String name) {
+    private static Optional<String> jsonStringField(String json, String name) {
         return Pattern.compile("\"" + Pattern.quote(name) + "\"\\s*:\\s*\"([^\"]*)\"")
                 .matcher(json)
                 .results()
@@ -189,12 +222,15 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
                 .findFirst();
     }
 
-    /** ZooKeeper has a value as it was typed. Kafka describes it without white space, a plus sign or leading zeros. */
-    private static String parsed(String value) {
+    /**
+     * Makes a config value comparable. ZooKeeper has the value as it was typed, whereas Kafka describes it without white space, a plus sign
+     * or leading zeros.
+     */
+    private static String normalizeValue(String value) {
         return value.replaceAll("\\s|\\\\[nrt]|\\+", "").replaceFirst("^(-?)0+", "$1");
     }
 
-    private void warnOf(Set<String> paths, String reason) {
+    private void warnOfUncomparedZnodes(Set<String> paths, String reason) {
         if (!paths.isEmpty()) {
             context.tracker()
                     .warn("These znodes were not compared with KRaft: " + Text.list(paths) + ". Cause: " + reason

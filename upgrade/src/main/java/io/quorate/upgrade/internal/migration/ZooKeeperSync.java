@@ -18,8 +18,13 @@ import java.util.List;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Brings ZooKeeper up to date for a rollback. Kafka 3.9 drops a change that it fails to write, and the next change advances the offset in
+ * Brings ZooKeeper up to date for a rollback, and stops the rollback if ZooKeeper still differs from KRaft. {@link MigrationRollback} calls
+ * it before the KRaft brokers restart in migration mode, and before the failback. Without it, changes that ZooKeeper has missed would be
+ * lost.
+ *
+ * <p>In dual write, Kafka 3.9 drops a change that it fails to write to ZooKeeper, and the next change advances the offset in
  * {@code /migration} past it. Only a newly active controller writes all metadata, and it advances that offset only after it has succeeded.
+ * So a <i>sync</i> is a restart of the active controller, followed by a wait for that offset to advance.
  */
 record ZooKeeperSync(
         RunContext context, ZooKeeperNodes zooKeeper, Controllers controllers, ZooKeeperComparison comparison) {
@@ -27,13 +32,16 @@ record ZooKeeperSync(
     static final String CHECK =
             "Check the topics, configs, ACLs, quotas and SCRAM users that were changed during the migration.";
 
-    /** After this long without progress, it is worth looking for the cause. */
-    private static final Duration STALL = Duration.ofSeconds(20);
+    /** If the offset in {@code /migration} does not advance for this long, the writes to ZooKeeper are taken to have stalled. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Also proves that the migration is not finalized, whatever flag the controllers have. */
+    /**
+     * Syncs ZooKeeper before the KRaft brokers restart in migration mode, unless that would needlessly endanger the quorum. Either way it
+     * sees the quorum write to ZooKeeper, which proves that the migration is not finalized, whatever flag the controllers have.
+     */
     void beforeBrokersReturn() {
         List<String> subscriptions =
-                new RequiredReads(context).read("the client metrics subscriptions", this::subscriptions);
+                new RequiredReads(context).read("the client metrics subscriptions", this::readMetricsSubscriptions);
         if (!subscriptions.isEmpty()) {
             MigrationChecks.refuse(
                     List.of(
@@ -41,10 +49,10 @@ record ZooKeeperSync(
                                     + Text.and(subscriptions)
                                     + " by removing every key of Configs.clientMetrics(name) with configs(), then repeat the call"));
         }
-        // KRaft brokers cannot be rolled back without the quorum, so a weakened one is not put at risk without a
-        // reason.
+        // KRaft brokers cannot be rolled back without the quorum. So if a weakened quorum still writes to ZooKeeper,
+        // and nothing differs, do not restart one of its controllers.
         if (controllers.isAtRisk()
-                && advances(offset())
+                && awaitOffsetAbove(readWrittenOffset())
                 && comparison.differences().isEmpty()) {
             context.tracker()
                     .warn(
@@ -55,8 +63,11 @@ record ZooKeeperSync(
         }
     }
 
-    /** None if they are denied or unsupported, because a rollback must work without them. A timeout proves nothing. */
-    private Observed<List<String>> subscriptions() {
+    /**
+     * Reads the client metrics subscriptions. A denied or unsupported read counts as none, because a rollback must work without it. A
+     * transient error such as a timeout proves nothing, so the result is unavailable then.
+     */
+    private Observed<List<String>> readMetricsSubscriptions() {
         try {
             return Observed.present(context.gateway().metricsSubscriptions());
         } catch (KafkaException e) {
@@ -66,27 +77,32 @@ record ZooKeeperSync(
         }
     }
 
+    /**
+     * Syncs ZooKeeper, a second time if differences remain. Ends the run if a difference needs commands from the operator, or outlasts both
+     * syncs.
+     */
     void perform() {
         requireSyncable(comparison.differences());
-        List<Difference> left = sync();
-        // The first sync only deletes a recreated topic that the brokers had not heard of.
-        if (!left.isEmpty()) {
-            requireSyncable(left);
-            left = sync();
+        List<Difference> remaining = syncOnceAndCompare();
+        // If a topic was recreated and the brokers had not heard of it, the first sync only deletes it from ZooKeeper.
+        if (!remaining.isEmpty()) {
+            requireSyncable(remaining);
+            remaining = syncOnceAndCompare();
         }
-        if (!left.isEmpty()) {
-            requireSyncable(left);
-            throw blocked(
-                    left,
+        if (!remaining.isEmpty()) {
+            requireSyncable(remaining);
+            throw blockedByDifferences(
+                    remaining,
                     "Check the active controller's log for errors of ZooKeeper. Restart that controller, or set"
                             + " these configs again, then repeat the call.");
         }
     }
 
+    /** Replaces the sync if the controllers append no no-op records, without which its end would not show. Any difference ends the run. */
     void compareOnly() {
         List<Difference> found = comparison.differences();
         if (!found.isEmpty()) {
-            throw blocked(
+            throw blockedByDifferences(
                     found,
                     "Run any commands below in the ZooKeeper shell, restart the controllers without " + IDLE_INTERVAL
                             + "=0, then repeat the call.");
@@ -96,13 +112,15 @@ record ZooKeeperSync(
                         + "=0, ZooKeeper is not synced, and only topics and their retention were compared. " + CHECK);
     }
 
+    /** Replaces the sync if the quorum is down. Compares ZooKeeper with the brokers' topics, and only warns of the differences. */
     void warnWithoutQuorum() {
         context.tracker()
                 .warn("ZooKeeper was compared only with the brokers' topics, because the quorum is down. " + CHECK);
         comparison.topicDifferences().forEach(difference -> context.tracker().warn(difference.text()));
     }
 
-    private List<Difference> sync() {
+    /** Restarts the active controller, waits until the quorum writes to ZooKeeper again, and returns the differences that remain. */
+    private List<Difference> syncOnceAndCompare() {
         context.signals().safePoint(context.tracker());
         context.tracker().note("Restarting the active controller, so that it writes all metadata to ZooKeeper");
         if (!controllers.restartActive()) {
@@ -110,44 +128,49 @@ record ZooKeeperSync(
                     .warn("The active controller could not be restarted to sync ZooKeeper, and only topics and their"
                             + " retention were compared. " + CHECK);
         }
-        long before = offset();
+        long offsetBeforeSync = readWrittenOffset();
         if (!controllers.awaitLeader()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "The quorum is down after the restart of its leader, so the cluster may have no controller."
                             + " Check that controller's log, then repeat the call.");
         }
-        if (!advances(before)) {
+        // If the sync stalls, first look for a difference that Kafka cannot repair, and otherwise wait longer.
+        if (!awaitOffsetAbove(offsetBeforeSync)) {
             requireSyncable(comparison.differences());
             context.await(
                     "the quorum to write its changes to ZooKeeper",
                     context.settings().nodeTimeout(),
-                    () -> offset() > before
+                    () -> readWrittenOffset() > offsetBeforeSync
                             ? List.of()
                             : List.of(
-                                    "The offset in /migration stays at " + before
+                                    "The offset in /migration stays at " + offsetBeforeSync
                                             + ", so brokers in migration mode may get no leader changes",
                                     "Fix any error of KRaftMigrationDriver in the active controller's log, then repeat the call, which restarts it"));
         }
         return comparison.differences();
     }
 
-    private long offset() {
+    private long readWrittenOffset() {
         return ZooKeeperTexts.copiedUpTo(zooKeeper.read(Place.MIGRATION).orElse(""))
                 .orElse(-1);
     }
 
-    /** An idle quorum appends a record twice a second. */
-    private boolean advances(long from) {
+    /**
+     * Waits for the offset in {@code /migration} to pass the given one, and returns whether it did. An idle quorum appends a record twice a
+     * second, so this needs no change in the cluster.
+     */
+    private boolean awaitOffsetAbove(long offset) {
         return context.poller()
-                .timeout(STALL)
-                .until("a write to ZooKeeper", this::offset, now -> now > from)
+                .timeout(STALL_TIMEOUT)
+                .until("a write to ZooKeeper", this::readWrittenOffset, current -> current > offset)
                 .isMet();
     }
 
+    /** Ends the run if a difference needs commands in the ZooKeeper shell, and prints them. */
     private static void requireSyncable(List<Difference> differences) {
         if (differences.stream().anyMatch(difference -> !difference.repair().isEmpty())) {
-            throw blocked(
+            throw blockedByDifferences(
                     differences,
                     "Kafka cannot repair this by itself, and brokers in migration mode may get no leader changes."
                             + " Run these commands in the ZooKeeper shell, then call rollBack at once, which writes the rest."
@@ -155,7 +178,7 @@ record ZooKeeperSync(
         }
     }
 
-    private static RunStoppedException blocked(List<Difference> differences, String remedy) {
+    private static RunStoppedException blockedByDifferences(List<Difference> differences, String remedy) {
         List<String> reasons = new ArrayList<>(List.of("The rollback stopped, because ZooKeeper differs from KRaft."));
         differences.forEach(difference -> reasons.add(difference.text()));
         reasons.add(remedy);
