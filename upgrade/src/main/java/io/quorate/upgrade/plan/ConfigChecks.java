@@ -27,149 +27,175 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The checks of configs: what the target will not start with, and what makes a restart worse than it need be. */
+/**
+ * Makes the preflight findings {@code ELR}, {@code CONFIGS} and {@code SHUTDOWN}. {@link Preflight} calls it for every plan. Without it, a
+ * bad setting would show only in the middle of the roll, when a node does not start or clients fail.
+ *
+ * <p>The {@code CONFIGS} finding is one list of things to do, most of which these classes find:
+ *
+ * <ul>
+ *   <li>{@link ScopeChecks}: the request's changes do not fit the cluster's nodes and roles.
+ *   <li>{@link ListenerChecks}: changed listeners share an address, or drop a listener that is in use.
+ *   <li>{@link EffectChecks}: a changed setting is malformed, or would not have the intended effect.
+ *   <li>{@link SettingRisks}: a changed setting has a risk. Only its warnings are listed here; {@link NextStartChecks} reports its losses.
+ *   <li>{@link SettingChecks}: the target release rejects or ignores a setting, or changes its default.
+ * </ul>
+ */
 final class ConfigChecks {
     private static final int SLOW_BACKOFF_MILLIS = 500;
     private static final long DEFAULT_BACKOFF_MILLIS = 1000;
-    private static final String MUST = "change before: ";
-    private static final String SHOULD = "check before: ";
-    private static final String AFTER = "after: ";
+    private static final String MUST_CHANGE = "change before: ";
+    private static final String SHOULD_CHECK = "check before: ";
+    private static final String AFTER_ROLL = "after: ";
 
-    /** An empty entry or a {@code *} beside a replica. Kafka ignores trailing commas. */
-    private static final Pattern UNPARSABLE = Pattern.compile("(^|,),\\d|\\*,|,\\*");
+    /** Matches a list of throttled replicas with an empty entry, or with a {@code *} beside a replica. Kafka ignores trailing commas. */
+    private static final Pattern MALFORMED_THROTTLE = Pattern.compile("(^|,),\\d|\\*,|,\\*");
 
     private final UpgradeSurvey survey;
     private final UpgradeRequest request;
     private final Map<Integer, NodeRole> roles;
     private final Map<Integer, ConfigChange> changes;
-    private final RestartedSettings restarted;
 
-    /** The same with the pending edits. What only they break is a warning. */
-    private final RestartedSettings edited;
+    /** The settings after the request's changes alone. */
+    private final RestartedSettings requestedSettings;
 
-    ConfigChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings restarted, RestartedSettings edited) {
-        this.edited = edited;
+    /** The settings after the request's changes and the pending edits. A problem that only a pending edit causes is just a warning. */
+    private final RestartedSettings settingsWithEdits;
+
+    ConfigChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings requestedSettings, RestartedSettings settingsWithEdits) {
+        this.settingsWithEdits = settingsWithEdits;
         this.survey = survey;
         this.request = request;
-        this.restarted = restarted;
-        this.roles = restarted.roles();
-        this.changes = restarted.changes();
+        this.requestedSettings = requestedSettings;
+        this.roles = requestedSettings.roles();
+        this.changes = requestedSettings.changes();
     }
 
-    private ConfigChange change(int node) {
+    private ConfigChange changeFor(int node) {
         return changes.getOrDefault(node, request.change());
     }
 
     void check(Findings findings, List<FinalizationStep> finalization) {
-        elr(findings, finalization);
-        configs(findings);
-        shutdown(findings);
+        checkElr(findings, finalization);
+        checkConfigs(findings);
+        checkShutdown(findings);
     }
 
-    private Map<Integer, ConfigSet> brokers() {
+    private Map<Integer, ConfigSet> brokerConfigs() {
         return survey.state().brokerConfigs().orElse(Map.of());
     }
 
-    private void elr(Findings findings, List<FinalizationStep> finalization) {
-        boolean planned = finalization.stream().anyMatch(step -> step.feature().equals(ReleaseTable.ELR_VERSION));
-        if (!planned) {
+    /** If the plan changes the feature level of eligible leader replicas (ELR), requires a cluster-wide {@code min.insync.replicas}. */
+    private void checkElr(Findings findings, List<FinalizationStep> finalization) {
+        boolean changesElrLevel = finalization.stream().anyMatch(step -> step.feature().equals(ReleaseTable.ELR_VERSION));
+        if (!changesElrLevel) {
             findings.passed(PreflightCheck.ELR, "eligible.leader.replicas.version is unchanged");
             return;
         }
-        List<String> saw = new ArrayList<>(Findings.unseen(survey.state().clusterDefaults()));
-        if (saw.isEmpty()
+        List<String> problems = new ArrayList<>(Findings.unseen(survey.state().clusterDefaults()));
+        if (problems.isEmpty()
                 && survey.state()
                         .clusterDefaults()
                         .value()
                         .flatMap(defaults -> defaults.value("min.insync.replicas"))
                         .isEmpty()) {
-            saw.add("min.insync.replicas is not set cluster-wide, so the"
+            problems.add("min.insync.replicas is not set cluster-wide, so the"
                     + " active controller would set it to its own value");
         }
         findings.failedIfAny(
                 PreflightCheck.ELR,
-                saw,
+                problems,
                 "Set it first (quorate.configs() with"
                         + " ConfigUpdate.of(Configs.cluster()).set(\"min.insync.replicas\", ...)): a"
                         + " controller that lacks the brokers' static value lowers it for every topic.");
     }
 
-    /** Lists what to change before the roll, then what to do or to expect after it. */
-    private void configs(Findings findings) {
-        List<String> breaking = new ArrayList<>();
+    /**
+     * Adds the {@code CONFIGS} finding. It lists what must change before the roll, then what to check, then what to do or to expect
+     * afterwards. The worst entry decides its severity.
+     */
+    private void checkConfigs(Findings findings) {
+        List<String> failures = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        List<String> defaults = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
+        // A problem that the lifecycle found on a host does not count if the request changes that key.
         new TreeMap<>(survey.hosts()).forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
-                .filter(problem -> !Changes.keys(change(node)).contains(problem.key()))
-                .forEach(problem -> breaking.add(MUST + "node " + node + ": " + problem.message())));
-        new ListenerChecks(survey.state(), changes).found().forEach(text -> breaking.add(MUST + text));
-        malformedThrottles().forEach(text -> breaking.add(MUST + text));
-        List<String> refused = new EffectChecks(survey, request, restarted).breaking();
-        refused.forEach(text -> breaking.add(MUST + text));
-        EffectChecks effects = new EffectChecks(survey, request, edited);
-        Stream.of(effects.breaking(), effects.warnings(), new SettingRisks(survey, edited).warnings())
+                .filter(problem -> !Changes.keys(changeFor(node)).contains(problem.key()))
+                .forEach(problem -> failures.add(MUST_CHANGE + "node " + node + ": " + problem.message())));
+        new ListenerChecks(survey.state(), changes).found().forEach(text -> failures.add(MUST_CHANGE + text));
+        findMalformedThrottles().forEach(text -> failures.add(MUST_CHANGE + text));
+        // Check twice: what breaks with the request alone fails, and what the pending edits add only warns.
+        List<String> effectFailuresOfRequest = new EffectChecks(survey, request, requestedSettings).breaking();
+        effectFailuresOfRequest.forEach(text -> failures.add(MUST_CHANGE + text));
+        EffectChecks effects = new EffectChecks(survey, request, settingsWithEdits);
+        Stream.of(effects.breaking(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
                 .flatMap(List::stream)
-                .filter(text -> !refused.contains(text))
-                .forEach(text -> warnings.add(SHOULD + text));
+                .filter(text -> !effectFailuresOfRequest.contains(text))
+                .forEach(text -> warnings.add(SHOULD_CHECK + text));
+        // Compare the oldest running release with the target. A plain restart is checked against the running release.
         request.target().map(KafkaVersion::line).or(survey::oldestRelease).ifPresent(to -> {
             ReleaseLine from = survey.oldestRelease().orElse(to);
-            SettingChecks settings = new SettingChecks(survey, edited, from, to);
-            List<String> requested = (edited.edits().isEmpty()
-                            ? settings
-                            : new SettingChecks(survey, restarted, from, to))
+            SettingChecks releaseChecks = new SettingChecks(survey, settingsWithEdits, from, to);
+            List<String> releaseFailuresOfRequest = (settingsWithEdits.edits().isEmpty()
+                            ? releaseChecks
+                            : new SettingChecks(survey, requestedSettings, from, to))
                     .found(SettingChecks.Kind.BREAKS);
-            requested.forEach(text -> breaking.add(MUST + text));
-            settings.found(SettingChecks.Kind.BREAKS).stream()
-                    .filter(text -> !requested.contains(text))
-                    .forEach(text -> warnings.add(SHOULD + text));
-            settings.found(SettingChecks.Kind.DIFFERS).forEach(text -> warnings.add(SHOULD + text));
+            releaseFailuresOfRequest.forEach(text -> failures.add(MUST_CHANGE + text));
+            releaseChecks.found(SettingChecks.Kind.BREAKS).stream()
+                    .filter(text -> !releaseFailuresOfRequest.contains(text))
+                    .forEach(text -> warnings.add(SHOULD_CHECK + text));
+            releaseChecks.found(SettingChecks.Kind.DIFFERS).forEach(text -> warnings.add(SHOULD_CHECK + text));
             if (!from.equals(to)) {
-                uncheckedControllers().ifPresent(text -> warnings.add(SHOULD + text));
+                describeUncheckedControllers().ifPresent(text -> warnings.add(SHOULD_CHECK + text));
             }
-            settings.found(SettingChecks.Kind.OBSOLETE).forEach(text -> warnings.add(AFTER + text));
-            newDefaults("brokers", settings.defaultsInUse()).ifPresent(defaults::add);
+            releaseChecks.found(SettingChecks.Kind.OBSOLETE).forEach(text -> warnings.add(AFTER_ROLL + text));
+            describeNewDefaults("brokers", releaseChecks.defaultsInUse()).ifPresent(notes::add);
             for (Of client : List.of(Of.PRODUCER, Of.CONSUMER, Of.ADMIN)) {
-                newDefaults(
+                describeNewDefaults(
                                 client.name().toLowerCase(Locale.ROOT) + " clients that you upgrade from " + from
                                         + " to " + to,
                                 SettingTable.builtIn().changedDefaults(client, from, to))
-                        .ifPresent(defaults::add);
+                        .ifPresent(notes::add);
             }
         });
-        obsoletePins().ifPresent(defaults::add);
-        Secrets.storedAsGiven(Changes.qualified(request).set()).ifPresent(text -> warnings.add(SHOULD + text));
+        describeObsoletePins().ifPresent(notes::add);
+        Secrets.storedAsGiven(Changes.qualified(request).set()).ifPresent(text -> warnings.add(SHOULD_CHECK + text));
         warnings.addAll(Findings.unseen(survey.state().brokerConfigs()));
         warnings.addAll(Findings.unseen(survey.state().topicConfigs()));
-        List<String> all =
-                Stream.of(breaking, warnings, defaults).flatMap(List::stream).toList();
-        List<String> impossible = new ScopeChecks(request, roles).found();
+        List<String> allEntries =
+                Stream.of(failures, warnings, notes).flatMap(List::stream).toList();
+        List<String> scopeProblems = new ScopeChecks(request, roles).found();
         String remedy = Changes.qualified(request).set().isEmpty()
                 ? "To change static node settings during the roll, use UpgradeRequest.Builder.change."
                 : "Correct these settings, in the request's change(...) if they are static, and plan again.";
-        if (!impossible.isEmpty()) {
+        if (!scopeProblems.isEmpty()) {
+            // A request that does not fit the cluster's nodes cannot be overridden.
             findings.impossible(
                     PreflightCheck.CONFIGS,
-                    Stream.concat(impossible.stream(), all.stream()).toList(),
+                    Stream.concat(scopeProblems.stream(), allEntries.stream()).toList(),
                     "Correct the request and plan again.");
-        } else if (!breaking.isEmpty()) {
-            findings.failed(PreflightCheck.CONFIGS, all, remedy);
+        } else if (!failures.isEmpty()) {
+            findings.failed(PreflightCheck.CONFIGS, allEntries, remedy);
         } else if (!warnings.isEmpty()) {
-            findings.warning(PreflightCheck.CONFIGS, all, request.changesSettings() ? "" : remedy);
+            findings.warning(PreflightCheck.CONFIGS, allEntries, request.changesSettings() ? "" : remedy);
         } else {
-            findings.passed(PreflightCheck.CONFIGS, all.toArray(String[]::new));
+            findings.passed(PreflightCheck.CONFIGS, allEntries.toArray(String[]::new));
         }
     }
 
-    /** Before 3.9, {@code configs()} cannot recognize a fixed release, and so keeps a pin. */
-    private Optional<String> obsoletePins() {
-        ReleaseLine fixed = new ReleaseLine(3, 9);
+    /**
+     * Advises removing the pins (see {@link PinChange}) if the upgrade reaches Kafka 3.9 or later from an older release. Before 3.9,
+     * {@code quorate.configs()} cannot tell whether a broker has the fix for {@link RetentionReset}, so it keeps a pin.
+     */
+    private Optional<String> describeObsoletePins() {
+        ReleaseLine firstFixedLine = new ReleaseLine(3, 9);
         boolean gainsFix = request.target()
-                        .filter(to -> to.line().isAtLeast(fixed))
+                        .filter(to -> to.line().isAtLeast(firstFixedLine))
                         .isPresent()
-                && survey.oldestRelease().filter(from -> !from.isAtLeast(fixed)).isPresent();
-        List<String> keys = PinChange.KEYS.stream()
+                && survey.oldestRelease().filter(from -> !from.isAtLeast(firstFixedLine)).isPresent();
+        List<String> pinnedKeys = PinChange.KEYS.stream()
                 .filter(key -> {
-                    List<BrokerSettings> pinned = restarted.brokers().values().stream()
+                    List<BrokerSettings> pinned = requestedSettings.brokers().values().stream()
                             .map(RestartedSettings.Broker::after)
                             .filter(broker -> broker.isDynamic(key))
                             .toList();
@@ -178,15 +204,18 @@ final class ConfigChecks {
                                     .equals(PinChange.inFile(broker, key)));
                 })
                 .toList();
-        return gainsFix && !keys.isEmpty() && !survey.brokerSettings().isEmpty()
-                ? Optional.of(AFTER + "once the upgrade is finalized, you can remove the pin of " + Text.and(keys)
+        return gainsFix && !pinnedKeys.isEmpty() && !survey.brokerSettings().isEmpty()
+                ? Optional.of(AFTER_ROLL + "once the upgrade is finalized, you can remove the pin of " + Text.and(pinnedKeys)
                         + " with quorate.configs(), because the files have the same time. Until then, a rollback may need it ("
                         + RetentionReset.BUG + ")")
                 : Optional.empty();
     }
 
-    /** With ZooKeeper, Kafka stores lists such as {@code ,0:1} and {@code *,0:1}, but a starting broker fails to parse them. */
-    private List<String> malformedThrottles() {
+    /**
+     * Finds topics with a malformed list of throttled replicas. With ZooKeeper, Kafka stores lists such as {@code ,0:1} and {@code *,0:1},
+     * but a starting broker fails to parse them.
+     */
+    private List<String> findMalformedThrottles() {
         List<String> found = new ArrayList<>();
         if (survey.era() == Era.ZOOKEEPER) {
             survey.state()
@@ -195,7 +224,7 @@ final class ConfigChecks {
                     .forEach(
                             (topic, configs) -> Stream.of("leader", "follower")
                                     .map(side -> side + ".replication.throttled.replicas")
-                                    .filter(key -> UNPARSABLE
+                                    .filter(key -> MALFORMED_THROTTLE
                                             .matcher(configs.value(key).orElse(""))
                                             .find())
                                     .forEach(
@@ -206,16 +235,16 @@ final class ConfigChecks {
         return found;
     }
 
-    private static Optional<String> newDefaults(String who, Map<String, String> changes) {
+    private static Optional<String> describeNewDefaults(String subject, Map<String, String> changes) {
         return changes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(changes.entrySet().stream()
                         .map(change -> change.getKey() + " (" + change.getValue() + ")")
-                        .collect(Collectors.joining(", ", AFTER + who + " get new defaults for ", "")));
+                        .collect(Collectors.joining(", ", AFTER_ROLL + subject + " get new defaults for ", "")));
     }
 
-    /** A client of brokers cannot read the settings of dedicated controllers; only their lifecycle can. */
-    private Optional<String> uncheckedControllers() {
+    /** Names the dedicated controllers whose settings were not checked. A client of the brokers cannot read them; only the lifecycle can. */
+    private Optional<String> describeUncheckedControllers() {
         List<Integer> unchecked = survey.versions().keySet().stream()
                 .filter(node -> survey.state().broker(node).isEmpty())
                 .filter(node -> Optional.ofNullable(survey.hosts().get(node))
@@ -230,54 +259,61 @@ final class ConfigChecks {
                         + " limits apply, for example to metadata.log.segment.bytes");
     }
 
-    /** A value that a broker reports is in force, unless the roll itself changes it. */
-    private long number(int node, ConfigSet configs, String key, long otherwise) {
-        String changed = change(node).set().get(key);
-        String value = changed != null ? changed : configs.value(key).orElse(String.valueOf(otherwise));
+    /**
+     * Returns the value that the request sets on this node, or else the one that the broker reports; the fallback if that is not a number.
+     */
+    private long plannedNumber(int node, ConfigSet configs, String key, long fallback) {
+        String changed = changeFor(node).set().get(key);
+        String value = changed != null ? changed : configs.value(key).orElse(String.valueOf(fallback));
         try {
             return Long.parseLong(value.trim());
         } catch (NumberFormatException e) {
-            return otherwise;
+            return fallback;
         }
     }
 
-    private void shutdown(Findings findings) {
-        TreeSet<Integer> uncontrolled = new TreeSet<>();
-        TreeSet<Integer> slow = new TreeSet<>();
-        TreeSet<Integer> raised = new TreeSet<>();
-        brokers().forEach((node, configs) -> {
+    /**
+     * Checks how smoothly leadership moves when a broker stops. Fails without controlled shutdown, and points out a long fetch backoff,
+     * which can stall producers.
+     */
+    private void checkShutdown(Findings findings) {
+        TreeSet<Integer> withoutControlledShutdown = new TreeSet<>();
+        TreeSet<Integer> slowBackoff = new TreeSet<>();
+        TreeSet<Integer> backoffAboveDefault = new TreeSet<>();
+        brokerConfigs().forEach((node, configs) -> {
             if (configs.value("controlled.shutdown.enable").orElse("true").equals("false")) {
-                uncontrolled.add(node);
+                withoutControlledShutdown.add(node);
             }
-            long backoff = number(node, configs, "replica.fetch.backoff.ms", 0);
+            long backoff = plannedNumber(node, configs, "replica.fetch.backoff.ms", 0);
             if (backoff > DEFAULT_BACKOFF_MILLIS) {
-                raised.add(node);
+                backoffAboveDefault.add(node);
             } else if (backoff >= SLOW_BACKOFF_MILLIS) {
-                slow.add(node);
+                slowBackoff.add(node);
             }
         });
         String advice = "Producers can stall for a second or two when leaders move. To shorten that, set it to"
                 + " 50, and set retry.backoff.ms=20 and retry.backoff.max.ms=100 in producers.";
-        if (!uncontrolled.isEmpty()) {
+        if (!withoutControlledShutdown.isEmpty()) {
             findings.failed(
                     PreflightCheck.SHUTDOWN,
-                    List.of("controlled.shutdown.enable=false on " + Text.named("broker", uncontrolled)),
+                    List.of("controlled.shutdown.enable=false on " + Text.named("broker", withoutControlledShutdown)),
                     "Leadership would move only after the broker has stopped. Remove the setting.");
-        } else if (!raised.isEmpty()) {
+        } else if (!backoffAboveDefault.isEmpty()) {
             findings.warning(
                     PreflightCheck.SHUTDOWN,
-                    List.of("replica.fetch.backoff.ms is above its default of 1000 on " + Text.named("broker", raised)),
+                    List.of("replica.fetch.backoff.ms is above its default of 1000 on " + Text.named("broker", backoffAboveDefault)),
                     advice);
-        } else if (!slow.isEmpty()) {
+        } else if (!slowBackoff.isEmpty()) {
             findings.note(
                     PreflightCheck.SHUTDOWN,
-                    List.of("replica.fetch.backoff.ms is 500 or more (default 1000) on " + Text.named("broker", slow)),
+                    List.of("replica.fetch.backoff.ms is 500 or more (default 1000) on " + Text.named("broker", slowBackoff)),
                     advice);
         } else {
             findings.passed(PreflightCheck.SHUTDOWN);
         }
     }
 
+    /** Returns the largest number of log dirs on any broker; empty if no broker's log dirs were read. */
     static OptionalInt maxLogDirs(UpgradeSurvey survey) {
         return survey.state().logDirs().orElse(Map.of()).values().stream()
                 .mapToInt(List::size)

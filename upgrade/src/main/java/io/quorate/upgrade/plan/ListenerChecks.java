@@ -19,126 +19,142 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks that changed listeners leave each node an address of its own, and leave the run and the brokers their connections. */
+/**
+ * Finds listener changes that would give several nodes one address, remove the listener that this Admin client uses, or leave a broker
+ * without its inter-broker listener. Such a change would cut off clients or the run itself, or keep a broker from starting.
+ *
+ * <p>{@link ConfigChecks} uses it during the preflight, and each problem fails the {@code CONFIGS} check. The constructor runs the checks.
+ * {@link ListenerValues} checks the settings of single listeners, such as their keystores.
+ */
 final class ListenerChecks {
     private static final String LISTENERS = "listeners";
     private static final String ADVERTISED = "advertised.listeners";
     private static final String INTER_BROKER = "inter.broker.listener.name";
+
+    /** Matches one {@code NAME://host:port} of a list. Group 1 is the name, group 2 the host without IPv6 brackets, and group 3 the port. */
     private static final Pattern LISTENER = Pattern.compile("([^,\\s]+?)://\\[?([^,\\s]*?)]?:(\\d+)\\s*(?=,|$)");
-    /** Every machine can bind to these. */
-    private static final Pattern ANY_MACHINE = Pattern.compile("localhost|127\\..*|0\\.0\\.0\\.0|[0:]+1?");
+
+    /** Matches loopback and wildcard hosts. Every machine can bind to these, so nodes may share them unless they advertise them. */
+    private static final Pattern LOOPBACK_OR_WILDCARD = Pattern.compile("localhost|127\\..*|0\\.0\\.0\\.0|[0:]+1?");
 
     private final ClusterState state;
     private final Map<Integer, ConfigChange> changes;
-    private final List<String> found = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
 
     /** {@code changes} has an entry for every node. */
     ListenerChecks(ClusterState state, Map<Integer, ConfigChange> changes) {
         this.state = state;
         this.changes = changes;
         // The last two were removed in Kafka 3.0.
-        List.of(ADVERTISED, LISTENERS, "advertised.host.name", "host.name").forEach(this::shared);
-        ownListener();
-        interBrokerListener();
+        List.of(ADVERTISED, LISTENERS, "advertised.host.name", "host.name").forEach(this::checkAddressesAreUnique);
+        checkAdminListenerStays();
+        checkInterBrokerListenerExists();
     }
 
     List<String> found() {
-        return found;
+        return problems;
     }
 
-    private Optional<String> current(int node, String key) {
+    private Optional<String> currentValue(int node, String key) {
         return Optional.ofNullable(state.brokerConfigs().orElse(Map.of()).get(node))
                 .flatMap(configs -> configs.value(key));
     }
 
-    private Optional<String> planned(int node, String key) {
+    private Optional<String> plannedValue(int node, String key) {
         ConfigChange change = changes.getOrDefault(node, ConfigChange.NONE);
         return change.unset().contains(key)
                 ? Optional.empty()
-                : Optional.ofNullable(change.set().get(key)).or(() -> current(node, key));
+                : Optional.ofNullable(change.set().get(key)).or(() -> currentValue(node, key));
     }
 
-    /** An address that nodes share already is left alone. */
-    private void shared(String key) {
-        Map<String, Set<Integer>> owners = new TreeMap<>();
-        Set<String> added = new TreeSet<>();
+    /** Reports each address in this key that several nodes would have. An address that all of them have already is not reported. */
+    private void checkAddressesAreUnique(String key) {
+        Map<String, Set<Integer>> nodesByAddress = new TreeMap<>();
+        Set<String> newAddresses = new TreeSet<>();
         for (int node : changes.keySet()) {
-            List<String> before = addresses(key, current(node, key));
-            for (String address : addresses(key, planned(node, key))) {
-                owners.computeIfAbsent(address, any -> new TreeSet<>()).add(node);
+            List<String> before = addressesThatMustBeUnique(key, currentValue(node, key));
+            for (String address : addressesThatMustBeUnique(key, plannedValue(node, key))) {
+                nodesByAddress.computeIfAbsent(address, any -> new TreeSet<>()).add(node);
                 if (!before.contains(address)) {
-                    added.add(address);
+                    newAddresses.add(address);
                 }
             }
         }
-        owners.forEach((address, nodes) -> {
-            if (nodes.size() > 1 && added.contains(address)) {
-                found.add(Text.named("node", nodes) + " would have the same address " + address + " in " + key
+        nodesByAddress.forEach((address, nodes) -> {
+            if (nodes.size() > 1 && newAddresses.contains(address)) {
+                problems.add(Text.named("node", nodes) + " would have the same address " + address + " in " + key
                         + ". Give each node its own with change(nodeId, ...)");
             }
         });
     }
 
-    /** Without those that each node resolves for itself: an empty host, or a reference to a config provider. */
-    private static List<String> addresses(String key, Optional<String> value) {
+    /**
+     * Returns the addresses in a value that must be unique. Omits those that each node resolves for itself: an empty host, a reference to a
+     * config provider, and a loopback or wildcard host that is not advertised.
+     */
+    private static List<String> addressesThatMustBeUnique(String key, Optional<String> value) {
         record Address(String host, String text) {}
         Stream<Address> all = key.endsWith(LISTENERS)
-                ? listeners(value).map(one -> new Address(one.group(2), one.group(2) + ":" + one.group(3)))
+                ? parseListeners(value).map(entry -> new Address(entry.group(2), entry.group(2) + ":" + entry.group(3)))
                 : value.stream().map(String::strip).map(host -> new Address(host, host));
-        return all.filter(one -> !one.host().isEmpty() && !one.host().contains("${"))
-                .filter(one -> key.startsWith("advertised")
-                        || !ANY_MACHINE.matcher(one.host()).matches())
-                .map(one -> one.text().toLowerCase(Locale.ROOT))
+        return all.filter(entry -> !entry.host().isEmpty() && !entry.host().contains("${"))
+                .filter(entry -> key.startsWith("advertised")
+                        || !LOOPBACK_OR_WILDCARD.matcher(entry.host()).matches())
+                .map(entry -> entry.text().toLowerCase(Locale.ROOT))
                 .toList();
     }
 
-    private static Stream<MatchResult> listeners(Optional<String> value) {
+    private static Stream<MatchResult> parseListeners(Optional<String> value) {
         return value.stream().flatMap(text -> LISTENER.matcher(text).results());
     }
 
-    /** A client is told the addresses of the listener that it came in on. */
-    private void ownListener() {
-        Map<String, Set<Integer>> lost = new TreeMap<>();
+    /**
+     * Reports brokers that would lose the listener which this Admin client uses. Kafka gives a client the addresses of the listener that it
+     * connected to, so the broker's observed endpoint identifies that listener.
+     */
+    private void checkAdminListenerStays() {
+        Map<String, Set<Integer>> brokersByLostListener = new TreeMap<>();
         for (Broker broker : state.brokers().orElse(List.of())) {
             int node = broker.nodeId();
-            listeners(current(node, ADVERTISED).or(() -> current(node, LISTENERS)))
-                    .filter(one ->
-                            one.group(3).equals(String.valueOf(broker.endpoint().port())))
-                    .filter(one -> one.group(2).isEmpty()
-                            || one.group(2).equalsIgnoreCase(broker.endpoint().host()))
-                    .map(one -> one.group(1))
-                    .filter(name -> willLack(node, name))
+            parseListeners(currentValue(node, ADVERTISED).or(() -> currentValue(node, LISTENERS)))
+                    .filter(listener ->
+                            listener.group(3).equals(String.valueOf(broker.endpoint().port())))
+                    .filter(listener -> listener.group(2).isEmpty()
+                            || listener.group(2).equalsIgnoreCase(broker.endpoint().host()))
+                    .map(listener -> listener.group(1))
+                    .filter(name -> willLackListener(node, name))
                     .forEach(name ->
-                            lost.computeIfAbsent(name, any -> new TreeSet<>()).add(node));
+                            brokersByLostListener.computeIfAbsent(name, any -> new TreeSet<>()).add(node));
         }
-        lost.forEach((name, nodes) -> found.add(Text.named("broker", nodes) + " would lose the listener " + name
+        brokersByLostListener.forEach((name, nodes) -> problems.add(Text.named("broker", nodes) + " would lose the listener " + name
                 + ", which this Admin uses. Plan and run with an Admin on a listener that stays"));
     }
 
-    /** Kafka does not start without it. */
-    private void interBrokerListener() {
-        Map<String, Set<Integer>> lacking = new TreeMap<>();
+    /** Reports brokers whose {@code inter.broker.listener.name} would name a missing listener. Kafka does not start without that listener. */
+    private void checkInterBrokerListenerExists() {
+        Map<String, Set<Integer>> brokersByMissingListener = new TreeMap<>();
         changes.forEach((node, change) -> {
             if (state.broker(node).isPresent()
                     && !Collections.disjoint(Changes.keys(change), Set.of(INTER_BROKER, LISTENERS, ADVERTISED))) {
-                planned(node, INTER_BROKER)
+                plannedValue(node, INTER_BROKER)
                         .map(String::strip)
-                        .filter(name -> !name.isEmpty() && !name.contains("${") && willLack(node, name))
-                        .ifPresent(name -> lacking.computeIfAbsent(name, any -> new TreeSet<>())
+                        .filter(name -> !name.isEmpty() && !name.contains("${") && willLackListener(node, name))
+                        .ifPresent(name -> brokersByMissingListener.computeIfAbsent(name, any -> new TreeSet<>())
                                 .add(node));
             }
         });
-        lacking.forEach((name, nodes) -> found.add(Text.named("broker", nodes) + " would have " + INTER_BROKER + "="
+        brokersByMissingListener.forEach((name, nodes) -> problems.add(Text.named("broker", nodes) + " would have " + INTER_BROKER + "="
                 + name + ", but no such listener. It must be in " + LISTENERS + " and " + ADVERTISED
                 + " of every broker before any broker uses it"));
     }
 
-    private boolean willLack(int node, String name) {
-        return lacks(planned(node, LISTENERS), name) || lacks(planned(node, ADVERTISED), name);
+    private boolean willLackListener(int node, String name) {
+        return lacksListener(plannedValue(node, LISTENERS), name) || lacksListener(plannedValue(node, ADVERTISED), name);
     }
 
-    private static boolean lacks(Optional<String> value, String name) {
+    /** Whether a list certainly lacks the listener. That is not certain if the list is unset or blank, or refers to a config provider. */
+    private static boolean lacksListener(Optional<String> value, String name) {
         return value.filter(text -> !text.isBlank() && !text.contains("${")).isPresent()
-                && listeners(value).noneMatch(one -> one.group(1).equalsIgnoreCase(name));
+                && parseListeners(value).noneMatch(listener -> listener.group(1).equalsIgnoreCase(name));
     }
 }

@@ -15,101 +15,125 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Finds the values that a broker's listeners keep although a request changes the general ones. They may be intended, so they are warnings,
- * with two exceptions. A KRaft broker may open its listeners from its file, and apply its dynamic configs afterwards, all or none.
+ * Finds a broker's per-listener values ({@code listener.name.NAME.KEY}) that stay in force although a request changes the general key.
+ * {@link EffectChecks} calls it for each broker during the preflight. Without it, a listener could keep its old certificate unnoticed.
+ *
+ * <p>Such a value may be intended, so it is normally a warning. The two cases below fail the check, because a KRaft broker may open its
+ * listeners from its file and then apply its dynamic configs, all or none. So one rejected store can cost it every dynamic config.
  *
  * <ol>
- *   <li>A reload has left a dynamic copy of the keystore's path, and the file gets another path. Kafka rejects the copy if the certificates'
- *       names differ. Otherwise it serves the certificate that was to be retired.
- *   <li>A listener between nodes has a dynamic store that is not the file's, and the other store changes. The two must fit each other. A
- *       static store that does not fit fails the first restart, without a loss.
+ *   <li>A certificate reload has left a dynamic copy of the keystore's path, and the file gets another path. Kafka rejects the copy if the
+ *       certificates' names differ. Otherwise it serves the certificate that was to be retired.
+ *   <li>A listener between nodes has a dynamic keystore or truststore that is not the one in the file, and the other store changes. The two
+ *       must fit each other. A static store that does not fit is only a warning: it fails the first restart, without a loss.
  * </ol>
+ *
+ * @param changed the keys that are set or removed on this broker
+ * @param refuse receives the problems that fail the {@code CONFIGS} check
+ * @param warn receives the warnings
  */
 record ListenerValues(
         RestartedSettings.Broker broker, Set<String> changed, Era era, Consumer<String> refuse, Consumer<String> warn) {
     private static final String KEYSTORE = "ssl.keystore.location";
     private static final String TRUSTSTORE = "ssl.truststore.location";
 
-    /** Not the connection limits: a listener's apply in addition to the broker's. */
-    private static final Pattern REPLACED = Pattern.compile(
+    /**
+     * The keys whose per-listener value replaces the general one. A listener's connection limits apply in addition to the broker's, so they
+     * are not included.
+     */
+    private static final Pattern OVERRIDABLE_KEYS = Pattern.compile(
             "(ssl|sasl)\\..+|principal\\.builder\\.class|connections\\.max\\.reauth\\.ms|num\\.network\\.threads");
 
     void check() {
         BrokerListeners listeners = new BrokerListeners(broker.after());
-        Set<String> names =
+        Set<String> listenerNames =
                 new TreeSet<>(listeners.entries(BrokerListeners.LISTENERS).keySet());
-        names.addAll(listeners.entries(BrokerListeners.CONTROLLERS).keySet());
-        for (String name : names) {
+        listenerNames.addAll(listeners.entries(BrokerListeners.CONTROLLERS).keySet());
+        for (String listener : listenerNames) {
             changed.stream()
-                    .filter(REPLACED.asMatchPredicate())
-                    .filter(key -> !key.startsWith("ssl.") || listeners.usesTls(name))
-                    .forEach(key -> hidden(name, key));
-            if (listeners.usesTls(name) && (listeners.isForReplication(name) || listeners.isForQuorum(name))) {
-                unpaired(name, KEYSTORE, TRUSTSTORE);
-                unpaired(name, TRUSTSTORE, KEYSTORE);
+                    .filter(OVERRIDABLE_KEYS.asMatchPredicate())
+                    .filter(key -> !key.startsWith("ssl.") || listeners.usesTls(listener))
+                    .forEach(key -> checkListenerOverrides(listener, key));
+            if (listeners.usesTls(listener) && (listeners.isForReplication(listener) || listeners.isForQuorum(listener))) {
+                checkStorePair(listener, KEYSTORE, TRUSTSTORE);
+                checkStorePair(listener, TRUSTSTORE, KEYSTORE);
             }
         }
     }
 
-    private void hidden(String name, String key) {
-        String prefix = BrokerListeners.prefixed(name, "");
-        for (String own : new TreeSet<>(broker.after().values().keySet())) {
-            if (own.startsWith(prefix) && BrokerKeys.withoutListener(own).contains(key) && deviates(own, key)) {
-                boolean mayDrop = key.equals(KEYSTORE) && era == Era.KRAFT && !usesFile(broker.after(), name, key);
-                (mayDrop && usesFile(broker.before(), name, key) ? refuse : warn)
-                        .accept(has(own) + ", so listener " + name + " would ignore the change of " + key
-                                + (mayDrop ? ", and the broker may start without its dynamic configs" : "")
-                                + remedy(own));
+    /** Reports each value of this listener that overrides the changed general key. Covers case 1 of the class comment. */
+    private void checkListenerOverrides(String listener, String key) {
+        String prefix = BrokerListeners.prefixed(listener, "");
+        for (String listenerKey : new TreeSet<>(broker.after().values().keySet())) {
+            if (listenerKey.startsWith(prefix) && BrokerKeys.withoutListener(listenerKey).contains(key) && isUnrequestedOverride(listenerKey, key)) {
+                boolean mayDropDynamicConfigs = key.equals(KEYSTORE) && era == Era.KRAFT && !usesValueInFile(broker.after(), listener, key);
+                // A dynamic path that matched the file until now is the copy that a reload leaves. One that differed
+                // already only warns.
+                (mayDropDynamicConfigs && usesValueInFile(broker.before(), listener, key) ? refuse : warn)
+                        .accept(describeValue(listenerKey) + ", so listener " + listener + " would ignore the change of " + key
+                                + (mayDropDynamicConfigs ? ", and the broker may start without its dynamic configs" : "")
+                                + remedyFor(listenerKey));
             }
         }
     }
 
-    private void unpaired(String name, String kept, String other) {
-        String own = BrokerListeners.prefixed(name, kept);
-        if (inFile(broker.before(), name, other).equals(inFile(broker.after(), name, other))) {
+    /**
+     * If the path of one store changes in the file, reports a listener that would pair it with its own value of the other store. Covers
+     * case 2 of the class comment.
+     */
+    private void checkStorePair(String listener, String keptStoreKey, String changedStoreKey) {
+        String listenerKey = BrokerListeners.prefixed(listener, keptStoreKey);
+        if (valueInFile(broker.before(), listener, changedStoreKey).equals(valueInFile(broker.after(), listener, changedStoreKey))) {
             return;
         }
-        String text = ", which listener " + name + " would use with the new " + other
+        String text = ", which listener " + listener + " would use with the new " + changedStoreKey
                 + ". If they do not fit each other, the node is cut off";
-        if (!usesFile(broker.after(), name, kept)) {
-            refuse.accept(has(own) + text + " or starts without its dynamic configs" + remedy(own));
-        } else if (broker.after().strongest(kept).isPresent() && deviates(own, kept)) {
-            warn.accept(has(own) + text + remedy(own));
+        if (!usesValueInFile(broker.after(), listener, keptStoreKey)) {
+            // The kept store is dynamic, and is not the one in the file.
+            refuse.accept(describeValue(listenerKey) + text + " or starts without its dynamic configs" + remedyFor(listenerKey));
+        } else if (broker.after().strongest(keptStoreKey).isPresent() && isUnrequestedOverride(listenerKey, keptStoreKey)) {
+            // The file itself gives this listener another store than the general one.
+            warn.accept(describeValue(listenerKey) + text + remedyFor(listenerKey));
         }
     }
 
-    /** A key that the request states is intended. Secrets cannot be compared. */
-    private boolean deviates(String own, String key) {
-        String general = broker.after().strongest(key).map(ConfigValue::value).orElse("");
-        return !changed.contains(own)
+    /**
+     * Whether a listener's value differs from the general one, and the request does not set or remove it, which would show that it is
+     * intended. A secret cannot be compared, so it counts as different.
+     */
+    private boolean isUnrequestedOverride(String listenerKey, String key) {
+        String generalValue = broker.after().strongest(key).map(ConfigValue::value).orElse("");
+        return !changed.contains(listenerKey)
                 && broker.after()
-                        .strongest(own)
-                        .filter(value -> value.isHidden() || !BrokerSettings.same(value.value(), general))
+                        .strongest(listenerKey)
+                        .filter(value -> value.isHidden() || !BrokerSettings.same(value.value(), generalValue))
                         .isPresent();
     }
 
-    private static boolean usesFile(BrokerSettings settings, String name, String key) {
-        String path = inFile(settings, name, key).orElse("");
-        return settings.at(Source.DYNAMIC_BROKER, BrokerListeners.prefixed(name, key)).stream()
-                .allMatch(own -> BrokerSettings.same(own.value(), path));
+    /** Whether the listener has no dynamic value for this key, or one that equals the value in the file. */
+    private static boolean usesValueInFile(BrokerSettings settings, String listener, String key) {
+        String path = valueInFile(settings, listener, key).orElse("");
+        return settings.at(Source.DYNAMIC_BROKER, BrokerListeners.prefixed(listener, key)).stream()
+                .allMatch(dynamicValue -> BrokerSettings.same(dynamicValue.value(), path));
     }
 
-    private static Optional<String> inFile(BrokerSettings settings, String name, String key) {
-        return settings.at(Source.STATIC_BROKER, BrokerListeners.prefixed(name, key))
+    /** Returns the value that the broker's file gives this listener: its own, or else the general one. */
+    private static Optional<String> valueInFile(BrokerSettings settings, String listener, String key) {
+        return settings.at(Source.STATIC_BROKER, BrokerListeners.prefixed(listener, key))
                 .or(() -> settings.at(Source.STATIC_BROKER, key))
                 .map(value -> value.value().strip());
     }
 
-    private String has(String own) {
-        String value = broker.after().strongest(own).orElseThrow().value();
-        return "has " + (broker.after().isDynamic(own) ? "the dynamic value " : "") + own + "="
-                + (Secrets.isSecret(own, value) ? Secrets.HIDDEN : value);
+    private String describeValue(String listenerKey) {
+        String value = broker.after().strongest(listenerKey).orElseThrow().value();
+        return "has " + (broker.after().isDynamic(listenerKey) ? "the dynamic value " : "") + listenerKey + "="
+                + (Secrets.isSecret(listenerKey, value) ? Secrets.HIDDEN : value);
     }
 
-    private String remedy(String own) {
-        return broker.after().isDynamic(own)
+    private String remedyFor(String listenerKey) {
+        return broker.after().isDynamic(listenerKey)
                 ? ". If the value in the broker's file is still valid, first remove the dynamic one with quorate.configs()."
                         + " To keep it, set the same key and value in the request"
-                : ". Unless that is intended, set or remove " + own + " in the request";
+                : ". Unless that is intended, set or remove " + listenerKey + " in the request";
     }
 }

@@ -22,7 +22,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Reports what nodes would start with beside the request, and decides which losses need consent. */
+/**
+ * Makes the preflight findings {@code NEXT_START} and {@code DATA_LOSS}. Without them, a restart could apply an edit that nobody reviewed,
+ * or delete records without consent.
+ *
+ * <ul>
+ *   <li>{@code NEXT_START} reports what a restart changes besides the request: pending edits in a node's file or pod template, another
+ *       release, and directories that no persistent volume holds.
+ *   <li>{@code DATA_LOSS} reports the records and replicas that would be lost, through those changes or through the request itself.
+ * </ul>
+ *
+ * <p>{@link Preflight} calls it for every plan. A run also gets its verdict on a single node's start, through {@code StartVerdict}.
+ */
 final class NextStartChecks {
 
     private final UpgradeSurvey survey;
@@ -30,93 +41,107 @@ final class NextStartChecks {
     private final RestartedSettings settings;
     private final EphemeralStorage storage;
 
-    /** Nothing here may hold up their start. So the plan then only warns, and the run refuses the stops of the others. */
-    private final List<Integer> down;
+    /**
+     * The nodes to restart that are already stopped. These checks must not delay their start, so if there is one, the plan only warns of
+     * what the nodes would start with. The run then still refuses a harmful stop of another node.
+     */
+    private final List<Integer> stoppedNodes;
 
-    /** The nodes of each remark. */
-    private final Map<String, Set<Integer>> differences = new LinkedHashMap<>();
+    /** Maps the text of each unrequested change to the nodes that it affects. */
+    private final Map<String, Set<Integer>> unrequestedChanges = new LinkedHashMap<>();
 
-    private final Map<String, Set<Integer>> notes = new LinkedHashMap<>();
+    /** Maps each note on what could not be checked to the nodes that it is about. */
+    private final Map<String, Set<Integer>> uncheckedNotes = new LinkedHashMap<>();
     private final Set<String> advice = new LinkedHashSet<>();
-    private boolean cannotStart;
-    private boolean cannotParse;
 
-    /** Takes the settings with their pending edits. */
+    /** Whether a node that the run stops would start with a release that cannot read the cluster's metadata. */
+    private boolean hasUnusableRelease;
+    private boolean hasUnparsableValue;
+
+    /** Takes the settings that include the pending edits. */
     NextStartChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
         this.survey = survey;
         this.request = request;
         this.settings = settings;
         this.storage = new EphemeralStorage(survey, request, settings);
-        this.down = new ClusterNodes(settings.roles())
+        this.stoppedNodes = new ClusterNodes(settings.roles())
                 .restartedBy(request).stream().filter(survey::isStopped).toList();
     }
 
-    /** Adds a finding only if there is something to say, so that other plans can still be read by earlier releases. */
-    void check(Findings findings, RestartedSettings requested, ReleaseTable table) {
+    /**
+     * Adds the two findings, each only if there is something to report. A plan without them stays readable for earlier releases of Quorate.
+     *
+     * @param requestedSettings the settings after the request alone, without the pending edits
+     */
+    void check(Findings findings, RestartedSettings requestedSettings, ReleaseTable table) {
         for (int node : new ClusterNodes(settings.roles()).restartedBy(request)) {
             Observed<NextStart> next = survey.nextStarts().get(node);
             if (next != null) {
-                next.value().flatMap(NextStart::release).ifPresent(release -> release(node, release, table));
-                unreadable(node, next);
+                next.value().flatMap(NextStart::release).ifPresent(release -> checkNextRelease(node, release, table));
+                noteUncheckedSettings(node, next);
             }
         }
         settings.edits()
-                .forEach((node, edit) -> differs(
+                .forEach((node, edit) -> addUnrequestedChange(
                         node,
                         "also starts with the pending edits of its configuration (" + edit.describe() + ")",
                         "A rollback does not undo a pending edit."));
         settings.nextStarts().forEach((node, next) -> {
             for (String text : PendingEdits.unparsable(
                     next,
-                    requested.change(node),
+                    requestedSettings.change(node),
                     request.target(),
                     survey.versions().get(node))) {
-                cannotParse = true;
-                differs(node, text, PendingEdits.UNPARSABLE_REMEDY);
+                hasUnparsableValue = true;
+                addUnrequestedChange(node, text, PendingEdits.UNPARSABLE_REMEDY);
             }
         });
         storage.directories()
                 .forEach(
-                        (node, dirs) -> differs(
+                        (node, dirs) -> addUnrequestedChange(
                                 node,
                                 "loses " + Text.and(dirs) + " in its restart, because no persistent volume holds that",
                                 "A node without its data has to copy it again, and a controller of a dynamic quorum loses its vote."));
-        losses(findings, requested);
-        List<String> saw = new ArrayList<>(EffectChecks.sentences(differences));
-        saw.addAll(EffectChecks.sentences(notes));
-        if (!notes.isEmpty()) {
+        checkDataLoss(findings, requestedSettings);
+        List<String> lines = new ArrayList<>(EffectChecks.sentences(unrequestedChanges));
+        lines.addAll(EffectChecks.sentences(uncheckedNotes));
+        if (!uncheckedNotes.isEmpty()) {
             advice.add(
                     "The run notices such an edit only after the broker has started with it, which can be too late for its records.");
         }
-        if (cannotStart && down.isEmpty()) {
-            findings.impossible(PreflightCheck.NEXT_START, saw, String.join(" ", advice));
-        } else if (cannotParse && down.isEmpty()) {
-            findings.failed(PreflightCheck.NEXT_START, saw, String.join(" ", advice));
-        } else if (!differences.isEmpty()) {
-            findings.warning(PreflightCheck.NEXT_START, saw, String.join(" ", advice));
-        } else if (!notes.isEmpty()) {
-            findings.note(PreflightCheck.NEXT_START, saw, String.join(" ", advice));
+        // An unusable release cannot be overridden. An unparsable value can, because a start script may replace it.
+        // While a node is down, both only warn.
+        if (hasUnusableRelease && stoppedNodes.isEmpty()) {
+            findings.impossible(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
+        } else if (hasUnparsableValue && stoppedNodes.isEmpty()) {
+            findings.failed(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
+        } else if (!unrequestedChanges.isEmpty()) {
+            findings.warning(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
+        } else if (!uncheckedNotes.isEmpty()) {
+            findings.note(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
         }
     }
 
-    private void differs(int node, String text, String remedy) {
-        EffectChecks.add(differences, node, text);
+    private void addUnrequestedChange(int node, String text, String remedy) {
+        EffectChecks.add(unrequestedChanges, node, text);
         advice.add(remedy);
     }
 
-    private void release(int node, KafkaVersion next, ReleaseTable table) {
+    /** Reports a node that would start with another release than it runs, and whether that release can read the cluster's metadata. */
+    private void checkNextRelease(int node, KafkaVersion nextRelease, ReleaseTable table) {
         Optional<DetectedVersion> running =
                 Optional.ofNullable(survey.versions().get(node));
-        boolean isRestarted = settings.nextStarts().containsKey(node);
-        boolean isSame = running.flatMap(known ->
-                        known.exact().map(next::equals).or(() -> known.line().map(next.line()::equals)))
+        boolean isStoppedByRun = settings.nextStarts().containsKey(node);
+        boolean keepsRelease = running.flatMap(known ->
+                        known.exact().map(nextRelease::equals).or(() -> known.line().map(nextRelease.line()::equals)))
                 .orElse(true);
-        if (isSame || (isRestarted && request.target().isPresent())) {
+        // If the run stops the node for an upgrade, it installs the target, whatever the node would start with now.
+        if (keepsRelease || (isStoppedByRun && request.target().isPresent())) {
             return;
         }
         Optional<String> obstacle = survey.era() == Era.KRAFT
                 ? MetadataSupport.kraftObstacle(
-                        next,
+                        nextRelease,
                         survey.state()
                                 .features()
                                 .value()
@@ -124,52 +149,56 @@ final class NextStartChecks {
                                 .orElse(Map.of()),
                         table)
                 : MetadataSupport.zooKeeperObstacle(
-                        next,
+                        nextRelease,
                         Optional.ofNullable(settings.brokers().get(node))
                                 .flatMap(broker -> broker.after().strongest("inter.broker.protocol.version"))
                                 .flatMap(protocol ->
                                         PathQuery.protocolLine(protocol.value().strip())));
-        cannotStart |= isRestarted && obstacle.isPresent();
-        differs(
+        hasUnusableRelease |= isStoppedByRun && obstacle.isPresent();
+        addUnrequestedChange(
                 node,
-                "runs " + running.orElseThrow().describe() + ", but would start with " + next
+                "runs " + running.orElseThrow().describe() + ", but would start with " + nextRelease
                         + obstacle.map(why -> ", which " + why).orElse(""),
                 obstacle.isPresent()
                         ? MetadataSupport.REMEDY
                         : "Only a plan with that release as its target checks the path to it, and can be rolled back.");
     }
 
-    private void unreadable(int node, Observed<NextStart> next) {
+    /** Notes what could not be checked for pending edits: the node's next start, its running settings, or single keys. */
+    private void noteUncheckedSettings(int node, Observed<NextStart> next) {
         next.gaps()
                 .forEach(gap ->
-                        EffectChecks.add(notes, node, "was not checked for pending edits (" + gap.cause() + ")"));
+                        EffectChecks.add(uncheckedNotes, node, "was not checked for pending edits (" + gap.cause() + ")"));
+        // Without a next start there are only the gaps above, and the settings of dedicated controllers are not
+        // compared.
         if (next.value().isEmpty() || !settings.brokers().containsKey(node)) {
             return;
         }
         if (!survey.brokerSettings().containsKey(node)) {
-            EffectChecks.add(notes, node, "was not checked for pending edits (it does not report its settings)");
+            EffectChecks.add(uncheckedNotes, node, "was not checked for pending edits (it does not report its settings)");
             return;
         }
-        Map<String, Set<String>> keys = new TreeMap<>();
-        next.value().get().unreadable().forEach((key, why) -> keys.computeIfAbsent(why, any -> new TreeSet<>())
+        Map<String, Set<String>> keysByReason = new TreeMap<>();
+        next.value().get().unreadable().forEach((key, why) -> keysByReason.computeIfAbsent(why, any -> new TreeSet<>())
                 .add(key));
-        keys.forEach((why, names) -> EffectChecks.add(
-                notes,
+        keysByReason.forEach((why, names) -> EffectChecks.add(
+                uncheckedNotes,
                 node,
                 "was not checked for pending edits"
                         + (names.containsAll(PendingEdits.KEYS) ? "" : " of " + Text.list(names, 3)) + " (" + why
                         + ")"));
     }
 
-    private void losses(Findings findings, RestartedSettings requested) {
+    /** Adds the {@code DATA_LOSS} finding if the new settings, or storage that is not persistent, would lose records or replicas. */
+    private void checkDataLoss(Findings findings, RestartedSettings requestedSettings) {
         Map<String, Set<String>> losses = new LinkedHashMap<>(new SettingRisks(survey, settings).losses());
         List<String> remedies = new ArrayList<>();
         if (!losses.isEmpty()) {
-            String keep = settings.edits().isEmpty()
+            String keepValueAdvice = settings.edits().isEmpty()
                     ? "Keep the old value"
                     : "Restore the old value in the nodes' files or manifests";
             remedies.add((settings.startBugs().isEmpty()
-                            ? keep
+                            ? keepValueAdvice
                             : "Follow the advice of the configs check on " + Text.and(settings.startBugs()))
                     + ", or first protect these topics with their own config or by moving their replicas.");
         }
@@ -181,18 +210,20 @@ final class NextStartChecks {
         if (losses.isEmpty()) {
             return;
         }
-        List<String> saw = new ArrayList<>();
-        losses.forEach((text, topics) -> saw.add(text + PreflightFinding.TOPICS + String.join(", ", topics)));
+        List<String> lines = new ArrayList<>();
+        losses.forEach((text, topics) -> lines.add(text + PreflightFinding.TOPICS + String.join(", ", topics)));
         remedies.add("To accept this, add override(PreflightCheck.DATA_LOSS, reason) to the request.");
-        if (down.isEmpty()
+        // A loss fails the check, which an override accepts. It only warns if a node is down and must be started, there
+        // is no override, and the request alone loses nothing.
+        if (stoppedNodes.isEmpty()
                 || request.overrides().containsKey(PreflightCheck.DATA_LOSS)
-                || !new SettingRisks(survey, requested).losses().isEmpty()) {
-            findings.failed(PreflightCheck.DATA_LOSS, saw, String.join(" ", remedies));
+                || !new SettingRisks(survey, requestedSettings).losses().isEmpty()) {
+            findings.failed(PreflightCheck.DATA_LOSS, lines, String.join(" ", remedies));
         } else {
             findings.warning(
                     PreflightCheck.DATA_LOSS,
-                    saw,
-                    "The run is blocked before such a stop, but it starts " + Text.named("node", down)
+                    lines,
+                    "The run is blocked before such a stop, but it starts " + Text.named("node", stoppedNodes)
                             + " regardless, so check the configuration there first. " + String.join(" ", remedies));
         }
     }

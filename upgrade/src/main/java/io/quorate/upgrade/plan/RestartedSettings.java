@@ -28,11 +28,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The settings of each broker before and after a request, and what topics inherit of the difference. */
+/**
+ * Predicts each broker's settings after a request's restarts, and which configs of topics change because they inherit them. It reports
+ * nothing itself: the preflight checks judge its prediction, and {@link UpgradePlanner} takes the plan's pin changes from it.
+ *
+ * <p>The request alone does not show what a broker will use. The prediction therefore includes the pins that the run changes
+ * ({@link PinRules}) and the Kafka bugs that can shorten the retention at a start ({@link StartHazards}). {@link Preflight} makes one
+ * prediction for the request alone, and one that also has the {@link PendingEdits}.
+ */
 final class RestartedSettings {
     private static final String MIN_ISR = "min.insync.replicas";
 
-    /** A broker whose settings could not be read has none before. */
+    /** A broker's settings before and after the request. {@code before} is empty if they could not be read. */
     record Broker(BrokerSettings before, BrokerSettings after) {
         boolean isRead() {
             return !before.values().isEmpty();
@@ -42,37 +49,41 @@ final class RestartedSettings {
     private final Map<Integer, NodeRole> roles;
     private final Map<Integer, ConfigChange> changes = new TreeMap<>();
     private final Map<Integer, Broker> brokers = new TreeMap<>();
-    private final List<InheritedChange> inherited;
-    private final List<InheritedChange> retentionOfRollback;
-    private final Map<String, Integer> minIsr = new HashMap<>();
+    private final List<InheritedChange> inheritedChanges;
+    private final List<InheritedChange> rollbackRetentionChanges;
+
+    /** For each topic that inherits a new {@code min.insync.replicas}, the highest new value on any of its brokers. */
+    private final Map<String, Integer> newMinIsrByTopic = new HashMap<>();
     private final Map<Integer, Map<String, Long>> lostTimes = new TreeMap<>();
-    private final List<PinChange> pins;
+    private final List<PinChange> pinChanges;
     private final Set<String> startBugs = new TreeSet<>();
 
     private final Map<Integer, NextStart> nextStarts = new TreeMap<>();
-    private final Map<Integer, ConfigChange> edits = new TreeMap<>();
+    private final Map<Integer, ConfigChange> pendingEdits = new TreeMap<>();
 
-    /** Of the request alone. */
+    /** Predicts the effect of the request alone. */
     RestartedSettings(UpgradeSurvey survey, UpgradeRequest request) {
         this(survey, request, Map.of());
     }
 
-    /** As if the request also had the edits that wait in the nodes' files, except that those move no pin. */
+    /** Predicts as if the request also contained the pending edits of the nodes' files, except that those edits change no pin. */
     static RestartedSettings withPendingEdits(UpgradeSurvey survey, UpgradeRequest request) {
         return new RestartedSettings(survey, request, survey.nextStarts());
     }
 
     private RestartedSettings(
-            UpgradeSurvey survey, UpgradeRequest request, Map<Integer, Observed<NextStart>> reported) {
+            UpgradeSurvey survey, UpgradeRequest request, Map<Integer, Observed<NextStart>> observedNextStarts) {
         this.roles = ClusterNodes.of(survey, request.controllers()).roles();
         roles.forEach((node, role) -> changes.put(node, Changes.of(request, node, role)));
 
-        Set<Integer> ids =
+        // 1. Apply the request to each broker. Prefer the settings that were read with synonyms, because only they show
+        // the values that a dynamic config hides.
+        Set<Integer> brokerIds =
                 new TreeSet<>(survey.state().brokerConfigs().orElse(Map.of()).keySet());
         roles.keySet().stream()
                 .filter(node -> roles.get(node) != NodeRole.CONTROLLER)
-                .forEach(ids::add);
-        for (int node : ids) {
+                .forEach(brokerIds::add);
+        for (int node : brokerIds) {
             BrokerSettings before = Optional.ofNullable(survey.brokerSettings().get(node))
                     .map(BrokerSettings::new)
                     .or(() -> Optional.ofNullable(survey.state()
@@ -86,48 +97,56 @@ final class RestartedSettings {
         }
         Map<Integer, BrokerSettings> withSynonyms = new TreeMap<>();
         survey.brokerSettings().forEach((node, values) -> withSynonyms.put(node, new BrokerSettings(values)));
-        this.pins = pinRules().find(withSynonyms);
-        reported.forEach((node, next) -> next.value()
+        // 2. Find the pin changes, and only then add the pending edits, which must not change a pin.
+        this.pinChanges = pinRules().find(withSynonyms);
+        observedNextStarts.forEach((node, next) -> next.value()
                 .filter(any -> isStoppedByRun(survey, request, node))
                 .ifPresent(known -> nextStarts.put(node, known)));
-        withSynonyms.forEach(this::addEdits);
-        Set<String> keys = new TreeSet<>();
-        ids.forEach(node -> Changes.keys(changes.getOrDefault(node, request.change())).stream()
+        withSynonyms.forEach(this::addPendingEdits);
+        // 3. Collect the changed keys whose new values can be judged, and apply the pin changes.
+        Set<String> changedKeys = new TreeSet<>();
+        brokerIds.forEach(node -> Changes.keys(changes.getOrDefault(node, request.change())).stream()
                 .filter(key -> isJudgeable(node, key))
-                .forEach(keys::add));
+                .forEach(changedKeys::add));
         brokers.replaceAll((node, broker) ->
-                broker.isRead() ? new Broker(broker.before(), withPins(node, broker.after(), pin -> true)) : broker);
-        // A broker that is down is taken to be like the others.
+                broker.isRead() ? new Broker(broker.before(), withPinChanges(node, broker.after(), pin -> true)) : broker);
+        // 4. Find how each broker's topic defaults change in the run, and in a rollback. A broker that could not be
+        // read is assumed to be like the others, so it is left out unless none was read.
         boolean anyRead = brokers.values().stream().anyMatch(Broker::isRead);
-        Map<Integer, InheritedChange.Defaults> defaults = new TreeMap<>();
-        Map<Integer, InheritedChange.Defaults> back = new TreeMap<>();
+        Map<Integer, InheritedChange.Defaults> defaultsInRun = new TreeMap<>();
+        Map<Integer, InheritedChange.Defaults> defaultsInRollback = new TreeMap<>();
         brokers.forEach((node, broker) -> {
-            BrokerSettings started = survey.era() == Era.KRAFT && request.restarts(node)
-                    ? worstCase(survey, request, node, broker)
+            BrokerSettings afterStart = survey.era() == Era.KRAFT && request.restarts(node)
+                    ? predictStartAndRecordHazards(survey, request, node, broker)
                     : broker.after();
-            if ((broker.isRead() || !anyRead) && (!change(node).isEmpty() || !started.equals(broker.before()))) {
-                defaults.put(node, InheritedChange.Defaults.of(broker.before(), started));
-                BrokerSettings restored = Changes.applied(edits.getOrDefault(node, ConfigChange.NONE), broker.before());
-                back.put(node, InheritedChange.Defaults.of(started, withPins(node, restored, PinChange::isRaise)));
+            if ((broker.isRead() || !anyRead) && (!change(node).isEmpty() || !afterStart.equals(broker.before()))) {
+                defaultsInRun.put(node, InheritedChange.Defaults.of(broker.before(), afterStart));
+                // A rollback undoes the request, but keeps the pending edits and the raised pins.
+                BrokerSettings afterRollback = Changes.applied(pendingEdits.getOrDefault(node, ConfigChange.NONE), broker.before());
+                defaultsInRollback.put(node, InheritedChange.Defaults.of(afterStart, withPinChanges(node, afterRollback, PinChange::isRaise)));
             }
         });
-        Set<String> topicKeys = new TreeSet<>(InheritedChange.topicKeys(keys));
+        // 5. Find the topics that inherit these changes. A start bug can change the retention even if no key does.
+        Set<String> topicKeys = new TreeSet<>(InheritedChange.topicKeys(changedKeys));
         Set<String> retentionKeys = new TreeSet<>(topicKeys);
         retentionKeys.retainAll(StartHazards.RETENTION);
-        this.retentionOfRollback = InheritedChange.of(survey.state(), retentionKeys, back, Optional.empty());
+        this.rollbackRetentionChanges = InheritedChange.of(survey.state(), retentionKeys, defaultsInRollback, Optional.empty());
         if (!startBugs.isEmpty()) {
             topicKeys.addAll(StartHazards.RETENTION);
         }
-        this.inherited = InheritedChange.of(survey.state(), topicKeys, defaults, Optional.empty());
-        inherited.stream()
+        this.inheritedChanges = InheritedChange.of(survey.state(), topicKeys, defaultsInRun, Optional.empty());
+        inheritedChanges.stream()
                 .filter(change -> change.key().equals(MIN_ISR) && !change.isOfUnseenTopics())
                 .forEach(change -> change.after()
                         .map(value -> value.value().strip())
                         .filter(text -> text.matches("\\d{1,9}"))
-                        .ifPresent(text -> minIsr.merge(change.topic().name(), Integer.valueOf(text), Math::max)));
+                        .ifPresent(text -> newMinIsrByTopic.merge(change.topic().name(), Integer.valueOf(text), Math::max)));
     }
 
-    /** A run does not stop a node that is down, nor a KRaft node that has the target and gets no settings. */
+    /**
+     * Whether the run will stop this node. It does not stop a node that is down, nor a KRaft node that already runs the target and gets no
+     * new settings.
+     */
     private boolean isStoppedByRun(UpgradeSurvey survey, UpgradeRequest request, int node) {
         NodeRole role = roles.get(node);
         boolean isSkipped = survey.era() == Era.KRAFT
@@ -138,26 +157,27 @@ final class RestartedSettings {
         return role != null && Changes.restarts(request, node, role) && !isSkipped && !survey.isStopped(node);
     }
 
-    private void addEdits(int node, BrokerSettings running) {
+    /** Merges a broker's pending edits, if it has any, into its change and its predicted settings. */
+    private void addPendingEdits(int node, BrokerSettings running) {
         NextStart next = nextStarts.get(node);
         ConfigChange edit = next == null
                 ? ConfigChange.NONE
                 : PendingEdits.between(PendingEdits.loaded(running, PendingEdits.KEYS), next, change(node));
         if (!edit.isEmpty()) {
-            edits.put(node, edit);
+            pendingEdits.put(node, edit);
             changes.merge(node, edit, Changes::merge);
             brokers.put(node, new Broker(running, Changes.applied(change(node), running)));
         }
     }
 
-    /** Of the nodes that the run stops, as far as they were read. */
+    /** Returns what the nodes that the run stops would start with, where that could be read. Empty for the request alone. */
     Map<Integer, NextStart> nextStarts() {
         return nextStarts;
     }
 
-    /** The pending edits of the brokers that have any. They are part of {@link #changes()}. */
+    /** Returns the pending edits of the brokers that have any. They are also part of {@link #changes()}. */
     Map<Integer, ConfigChange> edits() {
-        return edits;
+        return pendingEdits;
     }
 
     PinRules pinRules() {
@@ -166,36 +186,41 @@ final class RestartedSettings {
         return new PinRules(after, this::change);
     }
 
-    private BrokerSettings withPins(int node, BrokerSettings broker, Predicate<PinChange> filter) {
+    private BrokerSettings withPinChanges(int node, BrokerSettings broker, Predicate<PinChange> filter) {
         BrokerSettings changed = broker;
-        for (PinChange pin : pins) {
+        for (PinChange pin : pinChanges) {
             changed = filter.test(pin) ? pin.applyTo(node, changed) : changed;
         }
         return changed;
     }
 
-    /** The settings that a KRaft broker uses after its start. Records the {@link StartHazards} that it meets. */
-    private BrokerSettings worstCase(UpgradeSurvey survey, UpgradeRequest request, int node, Broker broker) {
+    /**
+     * Returns the settings that a KRaft broker uses after its start, in the worst case of the {@link StartHazards}. Also records the bugs
+     * that it meets and the times that it may lose.
+     */
+    private BrokerSettings predictStartAndRecordHazards(UpgradeSurvey survey, UpgradeRequest request, int node, Broker broker) {
         Optional<DetectedVersion> running =
                 Optional.ofNullable(survey.versions().get(node));
-        boolean resetsNow = running.flatMap(DetectedVersion::exact)
+        boolean runningReleaseResets = running.flatMap(DetectedVersion::exact)
                 .map(StartHazards::resetsRetention)
                 .orElseGet(() -> RetentionReset.mayAffect(broker.before()));
-        Optional<KafkaVersion> next = request.target()
+        Optional<KafkaVersion> nextRelease = request.target()
                 .or(() -> Optional.ofNullable(nextStarts.get(node)).flatMap(NextStart::release));
-        boolean resets = next.map(StartHazards::resetsRetention).orElse(resetsNow);
-        if (resets) {
+        boolean nextReleaseResets = nextRelease.map(StartHazards::resetsRetention).orElse(runningReleaseResets);
+        if (nextReleaseResets) {
             lostTimes.put(node, RetentionReset.lost(broker.after()));
         }
-        Optional<ReleaseLine> line = next.map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
+        Optional<ReleaseLine> line = nextRelease.map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
+        // A rejected thread count can cost the broker all its dynamic configs.
         if (line.flatMap(release -> StartHazards.certainRejection(broker.after(), release))
                 .isPresent()) {
             startBugs.add(ThreadCounts.BUG);
             return StartHazards.afterRejection(broker.after());
         }
+        // The retention falls to seven days. That is no change if the running broker has already lost it.
         boolean isLostAlready =
-                resetsNow && RetentionReset.lost(broker.before()).containsKey(RetentionReset.RETENTION);
-        if (resets
+                runningReleaseResets && RetentionReset.lost(broker.before()).containsKey(RetentionReset.RETENTION);
+        if (nextReleaseResets
                 && !isLostAlready
                 && StartHazards.lostRetention(broker.after()).isPresent()) {
             startBugs.add(RetentionReset.BUG);
@@ -204,21 +229,25 @@ final class RestartedSettings {
         return broker.after();
     }
 
+    /** Returns the changes of pins that the run has to make. */
     List<PinChange> pins() {
-        return pins;
+        return pinChanges;
     }
 
-    /** The bugs whose effects are part of {@link #inherited()}. */
+    /** Returns the Kafka bugs, as text for messages, whose effects are part of {@link #inherited()}. */
     Set<String> startBugs() {
         return startBugs;
     }
 
-    /** By broker, the times that it may lose when it starts ({@link RetentionReset}). With ZooKeeper, a start loses none. */
+    /**
+     * Returns, by broker, the retention and roll times that it may lose when it starts ({@link RetentionReset}). With ZooKeeper, a start
+     * loses none.
+     */
     Map<Integer, Map<String, Long>> lostTimes() {
         return lostTimes;
     }
 
-    /** Whether the new value is one that Kafka can parse, and is known here. */
+    /** Whether the effect of a key's change can be predicted: it gets no new value, or one that Kafka can parse and that has no variable. */
     boolean isJudgeable(int node, String key) {
         String value = change(node).set().get(key);
         return value == null
@@ -230,7 +259,7 @@ final class RestartedSettings {
         return roles;
     }
 
-    /** Has an entry for every node. */
+    /** Returns the change of each node's file. Has an entry for every node, including dedicated controllers. */
     Map<Integer, ConfigChange> changes() {
         return changes;
     }
@@ -243,17 +272,18 @@ final class RestartedSettings {
         return brokers;
     }
 
+    /** Returns the topic configs that change because the topics inherit them from their brokers. */
     List<InheritedChange> inherited() {
-        return inherited;
+        return inheritedChanges;
     }
 
     /** The changes of retention and cleanup policy that topics inherit when the request is rolled back. */
     List<InheritedChange> retentionOfRollback() {
-        return retentionOfRollback;
+        return rollbackRetentionChanges;
     }
 
-    /** The highest {@code min.insync.replicas} that a topic has during the run. */
-    int highestMinIsr(String topic, int now) {
-        return Math.max(now, minIsr.getOrDefault(topic, now));
+    /** Returns the highest {@code min.insync.replicas} that a topic has during the run: its current value, or a new one that it inherits. */
+    int highestMinIsr(String topic, int currentMinIsr) {
+        return Math.max(currentMinIsr, newMinIsrByTopic.getOrDefault(topic, currentMinIsr));
     }
 }

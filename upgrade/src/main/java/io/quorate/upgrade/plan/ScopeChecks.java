@@ -12,84 +12,97 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Checks that the nodes and roles which a request names exist, and that each node gets a change that can be its own. */
+/**
+ * Checks that a request fits the cluster's nodes: the nodes that it names exist, each change for a node or role reaches a restarted node, a
+ * combined node gets no conflicting changes, and no node gets another id. Otherwise a change would silently have no effect, or a node would
+ * not start.
+ *
+ * <p>{@link ConfigChecks} uses it during the preflight. The constructor runs the checks.
+ */
 final class ScopeChecks {
-    private static final List<String> IDS = List.of("node.id", "broker.id");
+    private static final List<String> ID_KEYS = List.of("node.id", "broker.id");
 
     private final UpgradeRequest request;
     private final Map<Integer, NodeRole> roles;
-    private final List<String> found = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
 
     ScopeChecks(UpgradeRequest request, Map<Integer, NodeRole> roles) {
         this.request = request;
         this.roles = roles;
         request.chosenNodes().stream()
                 .filter(node -> !roles.containsKey(node))
-                .forEach(node -> unknown("onlyNodes names", node));
-        request.nodeChanges().keySet().forEach(this::node);
-        request.roleChanges().keySet().forEach(this::role);
+                .forEach(node -> addUnknownNodeProblem("onlyNodes names", node));
+        request.nodeChanges().keySet().forEach(this::checkNodeChange);
+        request.roleChanges().keySet().forEach(this::checkRoleChange);
         roles.keySet().stream()
                 .filter(node -> roles.get(node) == NodeRole.COMBINED && request.restarts(node))
-                .forEach(this::combined);
-        IDS.forEach(this::id);
+                .forEach(this::checkRoleChangesAgree);
+        ID_KEYS.forEach(this::checkNodeIdStays);
     }
 
-    /** What no override can make right. */
+    /** Returns the problems. Each makes the plan impossible, so no override accepts it. */
     List<String> found() {
-        return found;
+        return problems;
     }
 
-    private void unknown(String subject, int node) {
-        found.add(subject + " node " + node + ", but the cluster lists only " + Text.named("node", roles.keySet()));
+    private void addUnknownNodeProblem(String subject, int node) {
+        problems.add(subject + " node " + node + ", but the cluster lists only " + Text.named("node", roles.keySet()));
     }
 
-    private void node(int node) {
+    private void checkNodeChange(int node) {
         if (!roles.containsKey(node)) {
-            unknown("the request has a change for", node);
+            addUnknownNodeProblem("the request has a change for", node);
         } else if (!request.restarts(node)) {
-            found.add("the change for node " + node + " would have no effect, because onlyNodes excludes that node");
+            problems.add("the change for node " + node + " would have no effect, because onlyNodes excludes that node");
         }
     }
 
-    private void role(NodeRole scope) {
+    private void checkRoleChange(NodeRole scope) {
         if (roles.entrySet().stream()
                 .noneMatch(node -> request.restarts(node.getKey()) && Changes.reaches(scope, node.getValue()))) {
-            found.add("the change for the role " + scope + " would have no effect, because no such node is restarted");
+            problems.add("the change for the role " + scope + " would have no effect, because no such node is restarted");
         }
     }
 
-    private void combined(int node) {
-        ConfigChange broker = ofRole(NodeRole.BROKER);
-        ConfigChange controller = ofRole(NodeRole.CONTROLLER);
-        Set<String> keys = Changes.keys(broker);
-        keys.retainAll(Changes.keys(controller));
-        keys.removeIf(
-                key -> Objects.equals(broker.set().get(key), controller.set().get(key)));
-        keys.removeAll(Changes.keys(ofRole(NodeRole.COMBINED)));
-        keys.removeAll(Changes.keys(request.nodeChanges().getOrDefault(node, ConfigChange.NONE)));
-        if (!keys.isEmpty()) {
-            found.add("node " + node + " is a broker and a controller, and the changes for these roles disagree on "
-                    + Text.and(keys) + ". Add a change for the role COMBINED or for the node");
+    /**
+     * Reports keys on which the changes for brokers and for controllers disagree, unless a change for the role {@code COMBINED} or for this
+     * node decides between them.
+     */
+    private void checkRoleChangesAgree(int node) {
+        ConfigChange brokerChange = changeForRole(NodeRole.BROKER);
+        ConfigChange controllerChange = changeForRole(NodeRole.CONTROLLER);
+        Set<String> conflictingKeys = Changes.keys(brokerChange);
+        conflictingKeys.retainAll(Changes.keys(controllerChange));
+        conflictingKeys.removeIf(
+                key -> Objects.equals(brokerChange.set().get(key), controllerChange.set().get(key)));
+        conflictingKeys.removeAll(Changes.keys(changeForRole(NodeRole.COMBINED)));
+        conflictingKeys.removeAll(Changes.keys(request.nodeChanges().getOrDefault(node, ConfigChange.NONE)));
+        if (!conflictingKeys.isEmpty()) {
+            problems.add("node " + node + " is a broker and a controller, and the changes for these roles disagree on "
+                    + Text.and(conflictingKeys) + ". Add a change for the role COMBINED or for the node");
         }
     }
 
-    private ConfigChange ofRole(NodeRole role) {
+    private ConfigChange changeForRole(NodeRole role) {
         return request.roleChanges().getOrDefault(role, ConfigChange.NONE);
     }
 
-    /** A node does not start if its storage has another id. With -1, Kafka takes the id from the other key or from the storage. */
-    private void id(String key) {
-        Map<String, Set<Integer>> wrong = new TreeMap<>();
+    /**
+     * Reports nodes that would get another id, because a node does not start if its storage has a different one. The value -1 is allowed:
+     * Kafka then takes the id from the other key or from the storage.
+     */
+    private void checkNodeIdStays(String key) {
+        Map<String, Set<Integer>> nodesByWrongId = new TreeMap<>();
         roles.forEach((node, role) -> {
             String value = Changes.of(request, node, role)
                     .set()
                     .getOrDefault(key, "-1")
                     .strip();
             if (!value.equals("-1") && !value.equals(node.toString()) && !value.contains("${")) {
-                wrong.computeIfAbsent(value, any -> new TreeSet<>()).add(node);
+                nodesByWrongId.computeIfAbsent(value, any -> new TreeSet<>()).add(node);
             }
         });
-        wrong.forEach((value, nodes) -> found.add(Text.named("node", nodes) + " would get " + key + "=" + value
+        nodesByWrongId.forEach((value, nodes) -> problems.add(Text.named("node", nodes) + " would get " + key + "=" + value
                 + ", but each node must keep its own id. Use change(nodeId, ...) with that id"));
     }
 }

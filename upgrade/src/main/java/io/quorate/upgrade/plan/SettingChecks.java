@@ -24,13 +24,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks the settings of brokers and topics against another release, as they will be after the roll's own changes. For example,
- * {@code segment.bytes=1000000} on a topic is refused from 4.1 on: a broker that finds it exits while it loads its logs.
+ * Checks the settings of brokers and topics against the target release: values outside its limits, keys that it ignores or does not know,
+ * and changed defaults. It judges the settings as they will be after the roll's own changes.
+ *
+ * <p>{@link ConfigChecks} uses it during the preflight, for a plain restart with the oldest running release as the target. The constructor
+ * runs the checks. Without them, a node could fail only after its upgrade. For example, {@code segment.bytes=1000000} on a topic is refused
+ * from 4.1 on: a broker that finds it exits while it loads its logs.
  */
 final class SettingChecks {
     private static final SettingTable TABLE = SettingTable.builtIn();
-    private static final String TOPIC_TIMESTAMPS = "message.timestamp.after.max.ms";
-    private static final String TIMESTAMPS = "log." + TOPIC_TIMESTAMPS;
+    private static final String TOPIC_TIMESTAMP_LIMIT = "message.timestamp.after.max.ms";
+    private static final String BROKER_TIMESTAMP_LIMIT = "log." + TOPIC_TIMESTAMP_LIMIT;
     private static final String REPORTERS = "metric.reporters";
     private static final String OLD_TOKEN_KEY = "delegation.token.master.key";
     private static final String TOKEN_KEY = "delegation.token.secret.key";
@@ -52,9 +56,12 @@ final class SettingChecks {
     private final ReleaseLine from;
     private final ReleaseLine to;
 
-    /** The target, or the newest release in the tables if the target is newer. */
-    private final ReleaseLine known;
+    /**
+     * The release that messages name for a limit or an unknown key: the target, or the newest release in the tables if the target is newer.
+     */
+    private final ReleaseLine releaseInTables;
 
+    /** Maps each broker key whose default differs between the two releases to a description of that change. */
     private final Map<String, String> changedDefaults;
     private final Map<String, String> defaultsInUse = new TreeMap<>();
 
@@ -67,37 +74,38 @@ final class SettingChecks {
         this.from = from;
         this.to = to;
         ReleaseLine newest = NewerRelease.newest(ReleaseTable.builtIn()).line();
-        this.known = to.isAtLeast(newest) ? newest : to;
+        this.releaseInTables = to.isAtLeast(newest) ? newest : to;
         this.changedDefaults = TABLE.changedDefaults(Of.BROKER, from, to);
-        new TreeMap<>(survey.state().brokerConfigs().orElse(Map.of())).forEach(this::broker);
-        new TreeMap<>(survey.state().topicConfigs().orElse(Map.of())).forEach(this::topic);
+        new TreeMap<>(survey.state().brokerConfigs().orElse(Map.of())).forEach(this::checkBroker);
+        new TreeMap<>(survey.state().topicConfigs().orElse(Map.of())).forEach(this::checkTopic);
         settings.changes().values().stream()
                 .flatMap(change -> change.set().keySet().stream())
                 .distinct()
                 .collect(Collectors.groupingBy(
                         key -> BrokerKeys.judge(key, to.major(), to.minor()), TreeMap::new, Collectors.toList()))
-                .forEach(this::changedKeys);
+                .forEach(this::reportUnknownKeys);
         settings.changes().keySet().stream()
                 .filter(node -> survey.state().broker(node).isEmpty())
-                .forEach(this::controller);
-        if (defaultsInUse.remove(TIMESTAMPS) != null && to.isAtLeast(from)) {
-            timestamps();
+                .forEach(this::checkController);
+        // The new limit on timestamps gets remarks of its own, instead of an entry in the list of new defaults.
+        if (defaultsInUse.remove(BROKER_TIMESTAMP_LIMIT) != null && to.isAtLeast(from)) {
+            checkFutureTimestamps();
         }
     }
 
     List<String> found(Kind kind) {
         return remarks.entrySet().stream()
                 .filter(remark -> remark.getKey().kind() == kind)
-                .map(remark -> subject(remark.getValue()) + remark.getKey().text())
+                .map(remark -> describeBrokers(remark.getValue()) + remark.getKey().text())
                 .toList();
     }
 
-    /** The defaults that change and that some broker relies on. */
+    /** Returns the changed defaults that at least one broker relies on, because it does not set the key. */
     Map<String, String> defaultsInUse() {
         return defaultsInUse;
     }
 
-    private static String subject(Set<Integer> brokers) {
+    private static String describeBrokers(Set<Integer> brokers) {
         return switch (brokers.size()) {
             case 0 -> "";
             case 1 -> "broker " + brokers.iterator().next();
@@ -105,34 +113,35 @@ final class SettingChecks {
         };
     }
 
-    private void add(Kind kind, String text, Integer... brokers) {
+    /** Records a remark. With brokers, the text continues a sentence that starts with their ids; without, it is a whole sentence. */
+    private void addRemark(Kind kind, String text, Integer... brokers) {
         remarks.computeIfAbsent(new Remark(kind, text), any -> new TreeSet<>()).addAll(List.of(brokers));
     }
 
-    private ConfigChange change(int id) {
-        return settings.change(id);
+    private ConfigChange changeFor(int nodeId) {
+        return settings.change(nodeId);
     }
 
-    /** The settings of a dedicated controller cannot be read, so only its new values are checked. */
-    private void controller(int id) {
-        change(id).set().forEach((key, value) -> TABLE.unmetLimit(Of.BROKER, key, value, to)
-                .ifPresent(limit -> add(
+    /** Checks the new values of a dedicated controller against the target's limits. Its current settings cannot be read. */
+    private void checkController(int nodeId) {
+        changeFor(nodeId).set().forEach((key, value) -> TABLE.unmetLimit(Of.BROKER, key, value, to)
+                .ifPresent(limit -> addRemark(
                         Kind.BREAKS,
-                        "controller " + id + " would get " + key + "=" + value + ", but " + known + " requires "
+                        "controller " + nodeId + " would get " + key + "=" + value + ", but " + releaseInTables + " requires "
                                 + limit)));
     }
 
-    private void broker(int id, ConfigSet configs) {
-        Map<String, String> planned = planned(id, configs);
+    private void checkBroker(int nodeId, ConfigSet configs) {
+        Map<String, String> planned = plannedValues(nodeId, configs);
         planned.forEach((key, value) -> {
             TABLE.unmetLimit(Of.BROKER, key, value, to)
-                    .ifPresent(limit -> add(
+                    .ifPresent(limit -> addRemark(
                             Kind.BREAKS,
-                            (value.equals(change(id).set().get(key)) ? " would get " : " has ") + key + "=" + value
-                                    + ", but " + known + " requires " + limit,
-                            id));
-            if (isRemoved(Of.BROKER, key)) {
-                removedFromBroker(id, key, planned);
+                            (value.equals(changeFor(nodeId).set().get(key)) ? " would get " : " has ") + key + "=" + value
+                                    + ", but " + releaseInTables + " requires " + limit,
+                            nodeId));
+            if (isNewlyRemoved(Of.BROKER, key)) {
+                reportRemovedBrokerKey(nodeId, key, planned);
             }
         });
         changedDefaults.forEach((key, values) -> {
@@ -141,66 +150,76 @@ final class SettingChecks {
             }
         });
         OauthSettings oauth = new OauthSettings("", planned);
-        oauth.refused(from, to).forEach(text -> add(Kind.BREAKS, text, id));
-        oauth.different(from, to).forEach(text -> add(Kind.DIFFERS, text, id));
+        oauth.refused(from, to).forEach(text -> addRemark(Kind.BREAKS, text, nodeId));
+        oauth.different(from, to).forEach(text -> addRemark(Kind.DIFFERS, text, nodeId));
         String reporters = planned.get(REPORTERS);
         if (reporters != null
                 && !reporters.contains("JmxReporter")
                 && changedDefaults.containsKey(REPORTERS)
                 && to.isAtLeast(from)) {
-            add(
+            addRemark(
                     Kind.DIFFERS,
                     " has metric.reporters without org.apache.kafka.common.metrics.JmxReporter, so " + to
                             + " drops many metrics from JMX. Add it to the list",
-                    id);
+                    nodeId);
         }
     }
 
-    /** What will be set on a broker after the roll, of the keys that its state or the request has. */
-    private Map<String, String> planned(int id, ConfigSet configs) {
+    /** Returns the values that will be set on a broker after the roll, without defaults. Covers the keys that it reports or is given. */
+    private Map<String, String> plannedValues(int nodeId, ConfigSet configs) {
         BrokerSettings after =
-                Objects.requireNonNull(settings.brokers().get(id)).after();
+                Objects.requireNonNull(settings.brokers().get(nodeId)).after();
         Map<String, String> planned = new TreeMap<>();
-        Stream.concat(configs.values().keySet().stream(), change(id).set().keySet().stream())
+        Stream.concat(configs.values().keySet().stream(), changeFor(nodeId).set().keySet().stream())
                 .forEach(key -> after.strongest(key)
                         .filter(value -> value.source() != ConfigValue.Source.DEFAULT)
                         .ifPresent(value -> planned.put(key, value.value())));
         return planned;
     }
 
-    private void removedFromBroker(int id, String key, Map<String, String> planned) {
+    /**
+     * Reports a key that the target release has removed. It needs attention before the roll if the table notes an effect, and is otherwise
+     * only obsolete. The old key for delegation tokens fails the check unless the new one is set, because tokens would be disabled.
+     */
+    private void reportRemovedBrokerKey(int nodeId, String key, Map<String, String> planned) {
         String ignored = " has " + key + ", which " + to + " ignores";
-        boolean tokens = key.equals(OLD_TOKEN_KEY);
+        boolean isOldTokenKey = key.equals(OLD_TOKEN_KEY);
         TABLE.note(Of.BROKER, key)
-                .filter(effect -> !tokens || !planned.containsKey(TOKEN_KEY))
+                .filter(effect -> !isOldTokenKey || !planned.containsKey(TOKEN_KEY))
                 .ifPresentOrElse(
-                        effect -> add(tokens ? Kind.BREAKS : Kind.DIFFERS, ignored + ": " + effect, id),
-                        () -> add(Kind.OBSOLETE, ignored + ". Remove it once you no longer need to roll back", id));
+                        effect -> addRemark(isOldTokenKey ? Kind.BREAKS : Kind.DIFFERS, ignored + ": " + effect, nodeId),
+                        () -> addRemark(Kind.OBSOLETE, ignored + ". Remove it once you no longer need to roll back", nodeId));
     }
 
-    /** A plugin has many keys, so they share a remark. Only a key that resembles one of Kafka's gets its own. */
-    private void changedKeys(BrokerKeys.Verdict verdict, List<String> keys) {
+    /**
+     * Reports newly set keys that the target release does not know. A plugin has many keys, so they share a remark. Only a key that
+     * resembles one of Kafka's gets its own, with that hint.
+     */
+    private void reportUnknownKeys(BrokerKeys.Verdict verdict, List<String> keys) {
         if (verdict == BrokerKeys.Verdict.KNOWN) {
             return;
         }
         Map<String, List<String>> byHint = keys.stream()
-                .collect(Collectors.groupingBy(SettingChecks::closest, LinkedHashMap::new, Collectors.toList()));
-        byHint.forEach((hint, alike) -> {
-            int count = alike.size();
-            String sets = "the plan sets " + Text.and(alike) + ", which ";
-            String unknown = sets + known + " does not recognize";
+                .collect(Collectors.groupingBy(SettingChecks::closestKeyHint, LinkedHashMap::new, Collectors.toList()));
+        byHint.forEach((hint, keysWithHint) -> {
+            int count = keysWithHint.size();
+            String sets = "the plan sets " + Text.and(keysWithHint) + ", which ";
+            String unknown = sets + releaseInTables + " does not recognize";
             switch (verdict) {
+                // A key of another release, or a near miss of one of Kafka's keys.
                 case MISTAKE ->
-                    add(
+                    addRemark(
                             Kind.BREAKS,
                             unknown + Text.plural(count, ", so it", ", so they") + " would have no effect" + hint);
+                // The target is newer than the table, and may have added the key.
                 case NO_DATA ->
-                    add(
+                    addRemark(
                             Kind.DIFFERS,
                             sets + Text.plural(count, "was", "were") + " not checked: Quorate has no data for Kafka "
                                     + to + hint);
+                // The key resembles none of Kafka's, so only a plugin can read it.
                 default ->
-                    add(
+                    addRemark(
                             Kind.DIFFERS,
                             unknown + Text.plural(count, ". It has", ". They have")
                                     + " no effect unless a plugin reads " + Text.plural(count, "it", "them"));
@@ -208,62 +227,69 @@ final class SettingChecks {
         });
     }
 
-    private static String closest(String key) {
+    private static String closestKeyHint(String key) {
         return BrokerKeys.nearest(key)
                 .filter(near -> !near.equals(key))
                 .map(near -> ". The closest known setting is " + near)
                 .orElse("");
     }
 
-    private void topic(String name, ConfigSet configs) {
-        new TreeMap<>(configs.values()).forEach((key, now) -> {
-            if (now.source() != ConfigValue.Source.DYNAMIC_TOPIC) {
+    /** Checks the configs that are set on the topic itself. Inherited values are checked on the brokers. */
+    private void checkTopic(String name, ConfigSet configs) {
+        new TreeMap<>(configs.values()).forEach((key, current) -> {
+            if (current.source() != ConfigValue.Source.DYNAMIC_TOPIC) {
                 return;
             }
-            TABLE.unmetLimit(Of.TOPIC, key, now.value(), to)
-                    .ifPresent(limit -> add(
+            TABLE.unmetLimit(Of.TOPIC, key, current.value(), to)
+                    .ifPresent(limit -> addRemark(
                             Kind.BREAKS,
-                            "topic " + name + " has " + key + "=" + now.value() + ": a broker on " + to
+                            "topic " + name + " has " + key + "=" + current.value() + ": a broker on " + to
                                     + " exits when it loads that value. Set it to " + limit));
-            if (isRemoved(Of.TOPIC, key)) {
+            // Such a key should go before the roll, because some releases refuse every change to a topic that has one
+            // (KAFKA-19851).
+            if (isNewlyRemoved(Of.TOPIC, key)) {
                 // Before the roll: some releases refuse every change to a topic that has such a key (KAFKA-19851).
-                add(
+                addRemark(
                         Kind.DIFFERS,
-                        "topic " + name + " has " + key + ", which " + to + " ignores" + note(Of.TOPIC, key)
+                        "topic " + name + " has " + key + ", which " + to + " ignores" + noteSuffix(Of.TOPIC, key)
                                 + ". Delete it");
             }
         });
     }
 
-    /** The one changed default that makes brokers refuse records. */
-    private void timestamps() {
-        add(
+    /**
+     * Warns of the new limit on timestamps in the future, the one changed default that makes brokers refuse records. Fails for each topic
+     * that already has such records and no limit of its own.
+     */
+    private void checkFutureTimestamps() {
+        addRemark(
                 Kind.DIFFERS,
-                TIMESTAMPS + " is not set on every broker, and its default changes in " + to
-                        + note(Of.BROKER, TIMESTAMPS) + ". To keep accepting them, set it to " + Long.MAX_VALUE);
+                BROKER_TIMESTAMP_LIMIT + " is not set on every broker, and its default changes in " + to
+                        + noteSuffix(Of.BROKER, BROKER_TIMESTAMP_LIMIT) + ". To keep accepting them, set it to " + Long.MAX_VALUE);
         Map<String, ConfigSet> topics = survey.state().topicConfigs().orElse(Map.of());
         for (String name : new TreeSet<>(survey.topicsAheadOfTheClock().orElse(Set.of()))) {
-            boolean ownLimit = Optional.ofNullable(topics.get(name))
-                    .map(configs -> configs.values().get(TOPIC_TIMESTAMPS))
+            boolean hasOwnLimit = Optional.ofNullable(topics.get(name))
+                    .map(configs -> configs.values().get(TOPIC_TIMESTAMP_LIMIT))
                     .filter(limit -> limit.source() == ConfigValue.Source.DYNAMIC_TOPIC)
                     .isPresent();
-            if (!ownLimit) {
-                add(
+            if (!hasOwnLimit) {
+                addRemark(
                         Kind.BREAKS,
                         "topic " + name + " has records with timestamps more than an hour in the future, and " + to
-                                + " rejects such records. Set the topic's " + TOPIC_TIMESTAMPS);
+                                + " rejects such records. Set the topic's " + TOPIC_TIMESTAMP_LIMIT);
             }
         }
         survey.topicsAheadOfTheClock().gaps().stream()
                 .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
-                .forEach(gap -> add(Kind.DIFFERS, "could not read " + gap.describe()));
+                .forEach(gap -> addRemark(Kind.DIFFERS, "could not read " + gap.describe()));
     }
 
-    private boolean isRemoved(Of of, String key) {
-        return TABLE.isRemoved(of, key, to) && !TABLE.isRemoved(of, key, from);
+    /** Whether the key is removed in the target release, but not yet in the source release. */
+    private boolean isNewlyRemoved(Of owner, String key) {
+        return TABLE.isRemoved(owner, key, to) && !TABLE.isRemoved(owner, key, from);
     }
 
-    private static String note(Of of, String key) {
-        return TABLE.note(of, key).map(what -> ": " + what).orElse("");
+    private static String noteSuffix(Of owner, String key) {
+        return TABLE.note(owner, key).map(what -> ": " + what).orElse("");
     }
 }

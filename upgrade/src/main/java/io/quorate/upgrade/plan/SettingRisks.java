@@ -30,110 +30,126 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Sorts the risks of a request's settings, as core judges them. Only a loss of records or replicas needs consent, because a rollback
- * undoes everything else. The others are warnings.
+ * Sorts the risks of changed settings, as core's {@link ConfigRisk} judges them, into losses and warnings. Only a loss of records or
+ * replicas needs consent, because a rollback undoes everything else. Without this class, a restart with a shorter retention, for example,
+ * would delete records without consent.
+ *
+ * <p>During the preflight, {@link NextStartChecks} reports the losses as {@code DATA_LOSS}, and {@link ConfigChecks} reports the warnings
+ * as part of {@code CONFIGS}. The constructor does the sorting.
  */
 final class SettingRisks {
 
+    /** Stands, in a list of topics, for those that this client cannot see. */
     private static final String HIDDEN_TOPICS = "(hidden)";
-    private static final ReleaseLine CAPS_MIN_ISR = new ReleaseLine(3, 7);
+    private static final ReleaseLine MIN_ISR_CAPPED_SINCE = new ReleaseLine(3, 7);
     private static final Set<String> COMPACTION_DELAYS = Set.of("delete.retention.ms", "min.compaction.lag.ms");
 
     private final UpgradeSurvey survey;
     private final ClusterState state;
     private final RestartedSettings settings;
 
-    /** The topics of each sentence. */
+    /** Maps the text of each loss to the topics that it affects. The warnings about topics are kept in the same way. */
     private final Map<String, Set<String>> losses = new LinkedHashMap<>();
 
-    private final Map<String, Set<String>> others = new LinkedHashMap<>();
-    private final Set<String> ofBrokers = new LinkedHashSet<>();
+    private final Map<String, Set<String>> topicWarnings = new LinkedHashMap<>();
+    private final Set<String> brokerWarnings = new LinkedHashSet<>();
 
     SettingRisks(UpgradeSurvey survey, RestartedSettings settings) {
         this.survey = survey;
         this.state = survey.state();
         this.settings = settings;
-        settings.inherited().forEach(change -> change.risks().forEach(risk -> sort(change, risk)));
+        settings.inherited().forEach(change -> change.risks().forEach(risk -> classifyInheritedRisk(change, risk)));
         settings.retentionOfRollback().forEach(this::warnOfRollback);
         settings.brokers().forEach((node, broker) -> {
-            Changes.keys(settings.change(node)).forEach(key -> own(node, broker, key));
-            logDirs(node, broker);
-            tiering(node, broker);
+            Changes.keys(settings.change(node)).forEach(key -> checkBrokerSetting(node, broker, key));
+            checkLogDirs(node, broker);
+            checkTieredStorage(node, broker);
         });
     }
 
-    /** The topics that a finding of {@code DATA_LOSS} names. */
+    /** Returns the topics that the lines of a finding list at their end, as those of {@code DATA_LOSS} do. */
     static Set<String> topics(PreflightFinding finding) {
         Set<String> topics = new TreeSet<>();
         finding.saw().forEach(line -> topics.addAll(PreflightFinding.topicsIn(line)));
         return topics;
     }
 
-    /** The topics of each sentence that needs consent. */
+    /** Returns the text of each loss that needs consent, with the topics that it affects. */
     Map<String, Set<String>> losses() {
         return losses;
     }
 
     List<String> warnings() {
-        List<String> warnings = new ArrayList<>(ofBrokers);
-        others.forEach((text, topics) -> warnings.add(text + " (" + Text.named("topic", topics) + ")"));
+        List<String> warnings = new ArrayList<>(brokerWarnings);
+        topicWarnings.forEach((text, topics) -> warnings.add(text + " (" + Text.named("topic", topics) + ")"));
         return warnings;
     }
 
-    private void sort(InheritedChange change, ConfigRisk risk) {
+    /** Records one risk of a config that a topic inherits as a loss or as a warning. */
+    private void classifyInheritedRisk(InheritedChange change, ConfigRisk risk) {
+        // Skip what is safe, and a risk that is only assumed because the config is unknown.
         if ((risk.risk() == Risk.SAFE && risk.warning().isEmpty()) || risk.isAssumed()) {
             return;
         }
-        String text = "topics inherit " + change.key() + "=" + text(change.after()) + " instead of "
-                + text(change.before()) + ": " + risk.warning().orElse(risk.reason())
+        String text = "topics inherit " + change.key() + "=" + describeValue(change.after()) + " instead of "
+                + describeValue(change.before()) + ": " + risk.warning().orElse(risk.reason())
                 + (change.limitsRemoteSize()
                         ? ", including remote records, whose size is unknown (log.local.retention.bytes loses nothing)"
                         : "");
         if (risk.risk() == Risk.DATA_LOSS && losesRecords(change)) {
-            add(onlyCompactsInternalState(change) ? others : losses, text, change);
+            // Existing records would be deleted. That needs consent, unless it is only compaction of internal state.
+            addAffectedTopic(onlyCompactsInternalState(change) ? topicWarnings : losses, text, change);
         } else if (risk.risk() == Risk.DATA_LOSS
                 && change.before().isPresent()
                 && survey.oldestRecords().isComplete()) {
-            add(others, text + "; no record is affected today", change);
+            // The change could delete records, but the topic is known to have none that it affects.
+            addAffectedTopic(topicWarnings, text + "; no record is affected today", change);
         } else if (risk.risk() == Risk.AVAILABILITY && rejectsEveryWrite(change)) {
-            add(others, text + ", or Kafka before 3.7 rejects every write with acks=all", change);
+            addAffectedTopic(topicWarnings, text + ", or Kafka before 3.7 rejects every write with acks=all", change);
         } else {
-            add(others, text, change);
+            addAffectedTopic(topicWarnings, text, change);
         }
     }
 
-    /** A rollback needs no consent to return to the previous values, because it must always be possible. */
-    private void warnOfRollback(InheritedChange back) {
-        if (back.before().isPresent()
-                && back.after().isPresent()
-                && hasRecords(back)
-                && back.risks().stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS)) {
-            add(
-                    others,
-                    "a rollback returns to " + back.key() + "=" + text(back.after())
+    /** Warns if a rollback would delete records. It needs no consent to restore the previous values, because it must always be possible. */
+    private void warnOfRollback(InheritedChange rollbackChange) {
+        if (rollbackChange.before().isPresent()
+                && rollbackChange.after().isPresent()
+                && hasRecords(rollbackChange)
+                && rollbackChange.risks().stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS)) {
+            addAffectedTopic(
+                    topicWarnings,
+                    "a rollback returns to " + rollbackChange.key() + "=" + describeValue(rollbackChange.after())
                             + ", and deletes the records that only the new value has kept",
-                    back);
+                    rollbackChange);
         }
     }
 
-    private static void add(Map<String, Set<String>> sentences, String text, InheritedChange change) {
-        sentences
+    private static void addAffectedTopic(Map<String, Set<String>> topicsByText, String text, InheritedChange change) {
+        topicsByText
                 .computeIfAbsent(text, any -> new TreeSet<>())
                 .add(change.isOfUnseenTopics() ? HIDDEN_TOPICS : change.topic().name());
     }
 
-    /** Kafka's coordinators and Quorate's claims need only the latest record of each key in their topics. */
+    /**
+     * Whether the change only affects how soon a topic of Kafka's coordinators, or of Quorate's claims, is compacted. They need only the
+     * latest record of each key.
+     */
     private static boolean onlyCompactsInternalState(InheritedChange change) {
         return (change.topic().isInternal() || change.topic().name().equals(Claim.TOPIC))
                 && COMPACTION_DELAYS.contains(change.key());
     }
 
-    private static String text(Optional<ConfigValue> value) {
+    private static String describeValue(Optional<ConfigValue> value) {
         return value.map(ConfigValue::value).orElse("an unknown value");
     }
 
-    /** If the records were not read for the plan, the run reads them before its first stop. */
-    private Optional<Instant> oldestRecord(InheritedChange change) {
+    /**
+     * Returns the time of the topic's oldest record; empty if it has none. For hidden topics, and if the read failed altogether, it assumes
+     * the worst and returns the epoch. It is also empty if the survey did not ask for records, because the run then reads them before its
+     * first stop.
+     */
+    private Optional<Instant> oldestRecordTime(InheritedChange change) {
         if (survey.oldestRecords().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
             return Optional.empty();
         }
@@ -145,11 +161,11 @@ final class SettingRisks {
     }
 
     private boolean hasRecords(InheritedChange change) {
-        return oldestRecord(change).isPresent();
+        return oldestRecordTime(change).isPresent();
     }
 
     private boolean losesRecords(InheritedChange change) {
-        return oldestRecord(change)
+        return oldestRecordTime(change)
                 .filter(oldest -> change.losesRecords(
                         oldest,
                         state.observedAt(),
@@ -159,16 +175,18 @@ final class SettingRisks {
                 .isPresent();
     }
 
+    /** Whether the topic uses tiered storage. If its configs were not read, it may do so if any broker does. */
     private boolean mayBeTiered(Topic topic) {
         return state.topicConfigs().orElse(Map.of()).containsKey(topic.name())
                 ? Tiering.isTiered(state, topic.name())
-                : usesTiering();
+                : anyBrokerUsesTiering();
     }
 
-    private boolean usesTiering() {
+    private boolean anyBrokerUsesTiering() {
         return settings.brokers().values().stream().anyMatch(broker -> Tiering.isEnabled(broker.before()));
     }
 
+    /** Whether a partition's largest replica is above the limit. A partition of unknown size counts as above it. */
     private boolean mayExceed(Topic topic, long bytes) {
         List<LogDir> dirs = state.logDirs().orElse(Map.of()).values().stream()
                 .flatMap(List::stream)
@@ -183,48 +201,53 @@ final class SettingRisks {
 
     /** Before Kafka 3.7, {@code min.insync.replicas} is not capped at the number of replicas. */
     private boolean rejectsEveryWrite(InheritedChange change) {
-        long wanted = change.numberAfter().orElse(0L);
+        long newMinIsr = change.numberAfter().orElse(0L);
         return survey.oldestRelease()
-                        .filter(line -> !line.isAtLeast(CAPS_MIN_ISR))
+                        .filter(line -> !line.isAtLeast(MIN_ISR_CAPPED_SINCE))
                         .isPresent()
                 && change.topic().partitions().stream()
-                        .anyMatch(partition -> partition.targetReplicationFactor() < wanted);
+                        .anyMatch(partition -> partition.targetReplicationFactor() < newMinIsr);
     }
 
-    /** {@link SettingChecks} reports the keys that Kafka does not know. */
-    private void own(int node, RestartedSettings.Broker broker, String key) {
+    /** Warns of the risks that a changed key has for the broker itself. {@link SettingChecks} reports the keys that Kafka does not know. */
+    private void checkBrokerSetting(int node, RestartedSettings.Broker broker, String key) {
         if (!settings.isJudgeable(node, key)) {
             if (InheritedConfigs.topicKey(key).isPresent()
                     && BrokerKeys.hasVariable(settings.change(node).set().getOrDefault(key, ""))) {
-                ofBrokers.add(key + " refers to a variable, so its effect on topics was not checked");
+                brokerWarnings.add(key + " refers to a variable, so its effect on topics was not checked");
             }
             return;
         }
         Optional<String> from = broker.before().effective(key).map(ConfigValue::value);
         Optional<String> to = broker.after().effective(key).map(ConfigValue::value);
-        boolean stays = BrokerSettings.same(from.orElse(""), to.orElse(""))
+        boolean isUnchanged = BrokerSettings.same(from.orElse(""), to.orElse(""))
                 && broker.after().effective(key).filter(ConfigValue::isHidden).isEmpty();
-        if (!stays && BrokerKeys.isKnownToAnyRelease(key)) {
+        if (!isUnchanged && BrokerKeys.isKnownToAnyRelease(key)) {
             ConfigRisk.ofBroker(key, from, to)
-                    .forEach(risk -> ofBrokers.add(key + ": " + risk.warning().orElse(risk.reason())));
+                    .forEach(risk -> brokerWarnings.add(key + ": " + risk.warning().orElse(risk.reason())));
         }
     }
 
-    /** Without tiered storage, a log starts at its first local record. When it is turned on again, all before that is deleted. */
-    private void tiering(int node, RestartedSettings.Broker broker) {
+    /**
+     * Judges a change of the broker's switch for tiered storage. Without tiered storage, a log starts at its first local record. When it is
+     * turned on again, everything before that record is deleted.
+     */
+    private void checkTieredStorage(int node, RestartedSettings.Broker broker) {
         if (!Changes.keys(settings.change(node)).contains(Tiering.BROKER_KEY)) {
             return;
         }
-        boolean wasEnabled = broker.isRead() ? Tiering.isEnabled(broker.before()) : usesTiering();
+        boolean wasEnabled = broker.isRead() ? Tiering.isEnabled(broker.before()) : anyBrokerUsesTiering();
         if (Tiering.isEnabled(broker.after())) {
+            // Turning it on loses nothing, but a rollback would turn it off again.
             if (!wasEnabled) {
-                ofBrokers.add(
+                brokerWarnings.add(
                         "a rollback turns tiered storage off, and loses the records that are only remote by then");
             }
         } else if (wasEnabled || !broker.isRead()) {
+            // It is turned off, or may be. The tiered topics on this broker lose their remote records.
             String text = "without " + Tiering.BROKER_KEY + "=true, records that exist only in remote storage are lost";
-            // A variable may stand for true.
-            var sentences = settings.isJudgeable(node, Tiering.BROKER_KEY) ? losses : others;
+            // A value that cannot be judged only warns, because a variable may stand for true.
+            var topicsByText = settings.isJudgeable(node, Tiering.BROKER_KEY) ? losses : topicWarnings;
             Stream.concat(
                             state.topics().orElse(Map.of()).values().stream()
                                     .filter(this::mayBeTiered)
@@ -232,33 +255,36 @@ final class SettingRisks {
                                             .contains(node))
                                     .map(Topic::name),
                             InheritedConfigs.unseen(state).filter(gap -> wasEnabled).map(gap -> HIDDEN_TOPICS).stream())
-                    .forEach(topic -> sentences
+                    .forEach(topic -> topicsByText
                             .computeIfAbsent(text, any -> new TreeSet<>())
                             .add(topic));
         }
     }
 
-    /** A broker starts without a log dir that its file no longer names, and creates its replicas again, empty. */
-    private void logDirs(int node, RestartedSettings.Broker broker) {
+    /**
+     * Records a loss for each log dir with replicas that the change drops. A broker starts without a log dir that its file no longer names,
+     * and creates those replicas again, empty.
+     */
+    private void checkLogDirs(int node, RestartedSettings.Broker broker) {
         Set<String> keys = Changes.keys(settings.change(node));
         if (!keys.contains("log.dirs") && !keys.contains("log.dir")) {
             return;
         }
-        String dirs = broker.after()
+        String newDirs = broker.after()
                 .strongest("log.dirs")
                 .or(() -> broker.after().strongest("log.dir"))
                 .map(ConfigValue::value)
                 .orElse("/tmp/kafka-logs");
-        List<LogDir> used = state.logDirs().orElse(Map.of()).get(node);
-        if (used == null || BrokerKeys.hasVariable(dirs)) {
-            ofBrokers.add("the log dirs of broker " + node + " could not be compared: it loses the replicas in any"
-                    + " that " + dirs + " leaves out");
+        List<LogDir> currentDirs = state.logDirs().orElse(Map.of()).get(node);
+        if (currentDirs == null || BrokerKeys.hasVariable(newDirs)) {
+            brokerWarnings.add("the log dirs of broker " + node + " could not be compared: it loses the replicas in any"
+                    + " that " + newDirs + " leaves out");
             return;
         }
 
-        used.stream()
+        currentDirs.stream()
                 .filter(dir -> !dir.topics().isEmpty())
-                .filter(dir -> !PendingEdits.isAmong(dir.path(), List.of(dirs.split(",", -1))))
+                .filter(dir -> !PendingEdits.isAmong(dir.path(), List.of(newDirs.split(",", -1))))
                 .forEach(dir -> losses.put(
                         "broker " + node + " would no longer use " + dir.path() + ", and lose the replicas in it",
                         new TreeSet<>(dir.topics())));

@@ -10,19 +10,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A broker's listeners, by their names in upper case. */
+/**
+ * Parses a broker's listener settings, and tells what each listener is used for. The preflight and the run use it where they check
+ * listeners. The instance methods take and return listener names in upper case.
+ */
 public record BrokerListeners(BrokerSettings broker) {
     public static final String LISTENERS = "listeners";
     public static final String ADVERTISED = "advertised.listeners";
     public static final String PROTOCOLS = "listener.security.protocol.map";
     public static final String CONTROLLERS = "controller.listener.names";
 
-    /** The key of a listener's own value. */
+    /** Returns the key of a listener's own value, such as {@code listener.name.internal.ssl.keystore.location}. */
     public static String prefixed(String name, String key) {
         return "listener.name." + name.toLowerCase(Locale.ROOT) + "." + key;
     }
 
-    /** What follows each listener's name in a list. */
+    /**
+     * Maps each name in a comma-separated list, in upper case, to the rest of its entry including the colon. For example,
+     * {@code a://host:9092} gives {@code ://host:9092} for {@code A}, {@code a:SSL} gives {@code :SSL}, and a bare name gives an empty
+     * string.
+     */
     public static Map<String, String> parse(String list) {
         Map<String, String> entries = new LinkedHashMap<>();
         Stream.of(list.replaceAll("\\s", "").split(",", -1))
@@ -36,24 +43,28 @@ public record BrokerListeners(BrokerSettings broker) {
         return parse(list).containsKey(name.toUpperCase(Locale.ROOT));
     }
 
-    /** The protocol, in upper case, that a protocol map gives to the first of some listeners. */
-    public static Optional<String> protocol(String map, String names) {
-        Optional<String> entry = parse(names).keySet().stream().findFirst().map(parse(map)::get);
+    /** Returns the security protocol, in upper case, that a protocol map gives to the first listener of a comma-separated list. */
+    public static Optional<String> protocol(String protocolMap, String listenerNames) {
+        Optional<String> entry = parse(listenerNames).keySet().stream().findFirst().map(parse(protocolMap)::get);
         return entry.map(text -> text.replace(":", "").toUpperCase(Locale.ROOT));
     }
 
+    /** Returns the broker's value of this key as {@link #parse} splits it; empty if it has none. */
     public Map<String, String> entries(String key) {
         return parse(broker.strongest(key).map(ConfigValue::value).orElse(""));
     }
 
+    /** Returns the advertised listeners, which default to {@code listeners}. */
     Map<String, String> advertised() {
         return entries(broker.strongest(ADVERTISED).isPresent() ? ADVERTISED : LISTENERS);
     }
 
+    /** Whether the listener uses SSL or SASL_SSL. If the protocol map lacks it, its name is taken as its protocol. */
     public boolean usesTls(String name) {
         return entries(PROTOCOLS).getOrDefault(name, name).matches("(?i):?(SASL_)?SSL");
     }
 
+    /** Whether the listener is advertised at this endpoint. An empty advertised host matches any host. */
     public boolean isAdvertisedAt(String name, Endpoint endpoint) {
         String address = advertised().getOrDefault(name, "").replaceAll("[\\[\\]]", "");
         return Stream.of("", endpoint.host())
@@ -61,14 +72,15 @@ public record BrokerListeners(BrokerSettings broker) {
     }
 
     public boolean isForReplication(String name) {
-        return isFirst(name, "inter.broker.listener.name", "security.inter.broker.protocol");
+        return isFirstEntry(name, "inter.broker.listener.name", "security.inter.broker.protocol");
     }
 
     public boolean isForQuorum(String name) {
-        return isFirst(name, CONTROLLERS);
+        return isFirstEntry(name, CONTROLLERS);
     }
 
-    private boolean isFirst(String name, String... keys) {
+    /** Whether the listener is the first entry in the first of these keys that has any. */
+    private boolean isFirstEntry(String name, String... keys) {
         return Stream.of(keys)
                 .flatMap(key -> entries(key).keySet().stream())
                 .limit(1)

@@ -25,11 +25,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Combines the changes of a request: for all nodes, for a role and for one node. */
+/**
+ * Works out what a request changes on each node, and which nodes it restarts. A request can have a change for all nodes, one for each role
+ * and one for each node; the narrower one wins. The planner, the run, the reports and the JSON format all use these helpers, so that they
+ * agree.
+ */
 public final class Changes {
     private Changes() {}
 
-    /** Both changes; where they name the same key, the second wins. */
+    /** Combines two changes. Where they name the same key, the second wins. */
     public static ConfigChange merge(ConfigChange first, ConfigChange second) {
         Map<String, String> set = new TreeMap<>(first.set());
         set.keySet().removeAll(second.unset());
@@ -40,7 +44,7 @@ public final class Changes {
         return ConfigChange.of(set, unset);
     }
 
-    /** A broker's settings after a change of its file, without the change's secrets. */
+    /** Returns a broker's settings after a change of its file. The change's secrets are hidden in the result. */
     public static BrokerSettings applied(ConfigChange change, BrokerSettings broker) {
         Map<String, Optional<ConfigValue>> edits = new TreeMap<>();
         Secrets.hide(change.set())
@@ -50,32 +54,35 @@ public final class Changes {
         return broker.with(ConfigValue.Source.STATIC_BROKER, edits);
     }
 
-    /** The keys that a change sets or removes, in a new set. */
+    /** Returns the keys that a change sets or removes, in a new set that the caller may modify. */
     public static Set<String> keys(ConfigChange change) {
         Set<String> keys = new TreeSet<>(change.set().keySet());
         keys.addAll(change.unset());
         return keys;
     }
 
-    /** A line for the chosen nodes, and one for each role and node with a change. Empty if the request treats all nodes alike. */
+    /** Returns a line for {@code onlyNodes}, and one for each role and node with a change. Empty if the request treats all nodes alike. */
     public static List<String> describeScopes(UpgradeRequest request) {
         List<String> lines = new ArrayList<>();
         if (!request.chosenNodes().isEmpty()) {
             lines.add("Restarts only " + Text.named("node", request.chosenNodes()));
         }
         request.roleChanges()
-                .forEach((role, change) -> lines.add("On each " + name(role) + " node: " + change.describe()));
+                .forEach((role, change) -> lines.add("On each " + roleName(role) + " node: " + change.describe()));
         request.nodeChanges().forEach((node, change) -> lines.add("On node " + node + ": " + change.describe()));
         return lines;
     }
 
-    /** A roll knows only the change for all its nodes, so its own text may say that there is none. */
+    /**
+     * Describes a roll, with the number of nodes that it skips. A roll knows only the change for all its nodes, so its own text may claim
+     * that nothing changes. That claim is replaced if there are changes by role or node, or if {@code NEXT_START} found some.
+     */
     public static String describe(UpgradePlan plan, Roll roll) {
-        Roll left = remaining(plan, roll);
-        int skipped = roll.steps().size() - left.steps().size();
-        String text = left.describe();
+        Roll remaining = remaining(plan, roll);
+        int skipped = roll.steps().size() - remaining.steps().size();
+        String text = remaining.describe();
         if (skipped > 0) {
-            text = (left.waves().isEmpty() ? "no restarts" : text) + "; skips "
+            text = (remaining.waves().isEmpty() ? "no restarts" : text) + "; skips "
                     + Text.count(skipped, "node that already runs ", "nodes that already run ")
                     + roll.version().orElseThrow();
         }
@@ -101,9 +108,10 @@ public final class Changes {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** The roll without the nodes that a run skips, because they have its release and get no new settings. */
+    /** Returns the roll without the nodes that a run skips, because they already run its release and get no new settings. */
     public static Roll remaining(UpgradePlan plan, Roll roll) {
-        // A run trusts only the lifecycle, not a source release that the request states.
+        // A roll without a release skips nothing. If the request states this release as its source, the plan's versions
+        // may rest on that statement alone, and a run trusts only the lifecycle.
         if (roll.version().isEmpty() || roll.version().equals(plan.request().source())) {
             return roll;
         }
@@ -133,17 +141,23 @@ public final class Changes {
         return scope == role || role == NodeRole.COMBINED;
     }
 
-    /** Whether a node is restarted. A change for brokers alone leaves dedicated controllers running, unless they were chosen. */
+    /**
+     * Whether the request restarts a node. A restart with changes by role leaves a dedicated controller running if that node gets no
+     * change, unless {@code onlyNodes} names it.
+     */
     public static boolean restarts(UpgradeRequest request, int nodeId, NodeRole role) {
-        boolean isSpared = role == NodeRole.CONTROLLER
+        boolean staysRunning = role == NodeRole.CONTROLLER
                 && request.target().isEmpty()
                 && request.chosenNodes().isEmpty()
                 && !request.roleChanges().isEmpty()
                 && of(request, nodeId, role).isEmpty();
-        return request.restarts(nodeId) && !isSpared;
+        return request.restarts(nodeId) && !staysRunning;
     }
 
-    /** What the request changes on one node. */
+    /**
+     * Returns what the request changes on one node. It merges the changes for all nodes, for the node's roles and for the node, in that
+     * order.
+     */
     public static ConfigChange of(UpgradeRequest request, int nodeId, NodeRole role) {
         if (!request.restarts(nodeId)) {
             return ConfigChange.NONE;
@@ -157,39 +171,42 @@ public final class Changes {
         return merge(change, request.nodeChanges().getOrDefault(nodeId, ConfigChange.NONE));
     }
 
-    /** Every change of the request in one, with a {@link #prefix} on the keys for a role or a node. Journals store these names. */
+    /**
+     * Returns all changes of the request as one. A key for a role or a node gets a {@link #prefix}, as in {@code broker/num.io.threads} or
+     * {@code 3/num.io.threads}. Journals store these names.
+     */
     public static ConfigChange qualified(UpgradeRequest request) {
         Map<String, String> set = new TreeMap<>(request.change().set());
         Set<String> unset = new TreeSet<>(request.change().unset());
-        Map<String, ConfigChange> scoped = new TreeMap<>();
-        request.roleChanges().forEach((role, change) -> scoped.put(prefix(role), change));
-        request.nodeChanges().forEach((node, change) -> scoped.put(prefix(node), change));
-        scoped.forEach((prefix, change) -> {
+        Map<String, ConfigChange> changesByPrefix = new TreeMap<>();
+        request.roleChanges().forEach((role, change) -> changesByPrefix.put(prefix(role), change));
+        request.nodeChanges().forEach((node, change) -> changesByPrefix.put(prefix(node), change));
+        changesByPrefix.forEach((prefix, change) -> {
             change.set().forEach((key, value) -> set.put(prefix + key, value));
             change.unset().forEach(key -> unset.add(prefix + key));
         });
         return ConfigChange.of(set, unset);
     }
 
-    /** The secrets of all changes of a request, by their qualified keys. */
+    /** Returns the secrets in all changes of a request, by their keys in {@link #qualified}. */
     public static Secrets secrets(UpgradeRequest request) {
         return new Secrets(qualified(request).set());
     }
 
-    /** A key of {@link #qualified} without its prefix. */
+    /** Returns a key of {@link #qualified} without its prefix. */
     public static String unqualified(String key) {
         return key.substring(key.indexOf('/') + 1);
     }
 
     public static String prefix(NodeRole role) {
-        return name(role) + "/";
+        return roleName(role) + "/";
     }
 
     public static String prefix(int nodeId) {
         return nodeId + "/";
     }
 
-    private static String name(NodeRole role) {
+    private static String roleName(NodeRole role) {
         return role.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -16,42 +16,51 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Compares a broker's listeners with those of its file. With ZooKeeper, a broker reads its dynamic configs before it opens its listeners.
- * With KRaft, it opens and registers them first.
+ * Finds the dynamic listener configs that a broker would lose when it moves from ZooKeeper to KRaft. {@link KraftStart} calls it for each
+ * broker that has yet to move.
+ *
+ * <p>With ZooKeeper, a broker reads its dynamic configs before it opens its listeners. With KRaft, it opens and registers them first, from
+ * its file. So the clients of a listener that exists only as a dynamic config would be cut off.
  */
 record DynamicListeners(BrokerSettings broker) {
-    private static final Pattern SECURITY =
+    private static final Pattern SECURITY_KEYS =
             Pattern.compile("(listener\\.name\\..+\\.)?(ssl\\..+|sasl\\..+|principal\\.builder\\.class)");
 
-    /** The dynamic listener configs, as lines for the file. Empty if the broker serves the same clients with KRaft as it is. */
+    /**
+     * Returns the dynamic listener configs, as lines to put into the file. Empty if the broker needs no such edit: its file gives it the
+     * same addresses, and no dynamic protocol map lacks a controller listener.
+     */
     List<String> rejected() {
-        BrokerListeners used = new BrokerListeners(broker);
-        BrokerListeners file = new BrokerListeners(file());
-        boolean keepsAddresses = used.advertised().equals(file.advertised())
-                && used.advertised().keySet().stream()
+        BrokerListeners current = new BrokerListeners(broker);
+        BrokerListeners file = new BrokerListeners(settingsInFile());
+        boolean keepsAddresses = current.advertised().equals(file.advertised())
+                && current.advertised().keySet().stream()
                         .allMatch(name -> Objects.equals(
-                                used.entries(LISTENERS).get(name),
+                                current.entries(LISTENERS).get(name),
                                 file.entries(LISTENERS).get(name)));
         // A dynamic map hides the entry for the controllers that the migration adds to the file.
         boolean findsControllers = !broker.isDynamic(PROTOCOLS)
-                || used.entries(PROTOCOLS)
+                || current.entries(PROTOCOLS)
                         .keySet()
-                        .containsAll(used.entries(CONTROLLERS).keySet());
+                        .containsAll(current.entries(CONTROLLERS).keySet());
         return keepsAddresses && findsControllers
                 ? List.of()
                 : Stream.of(LISTENERS, ADVERTISED, PROTOCOLS)
                         .flatMap(key ->
-                                broker.at(Source.DYNAMIC_BROKER, key).map(own -> key + "=" + own.value()).stream())
+                                broker.at(Source.DYNAMIC_BROKER, key).map(dynamicValue -> key + "=" + dynamicValue.value()).stream())
                         .toList();
     }
 
-    /** The dynamic TLS and SASL keys for which the file has no value or another. Secrets cannot be compared. */
+    /**
+     * Returns the dynamic TLS and SASL keys for which the file has no value, or a different one. A secret cannot be compared, so any value
+     * in the file is accepted for it.
+     */
     List<String> securityKeys() {
-        BrokerSettings file = file();
+        BrokerSettings file = settingsInFile();
         return broker.values().keySet().stream()
-                .filter(SECURITY.asMatchPredicate())
+                .filter(SECURITY_KEYS.asMatchPredicate())
                 .filter(key -> broker.at(Source.DYNAMIC_BROKER, key)
-                        .filter(own -> !matches(own, file.effective(key)))
+                        .filter(dynamicValue -> !matches(dynamicValue, file.effective(key)))
                         .isPresent())
                 .sorted()
                 .toList();
@@ -62,8 +71,11 @@ record DynamicListeners(BrokerSettings broker) {
                 .isPresent();
     }
 
-    /** Kafka allows no cluster-wide default for these configs. */
-    private BrokerSettings file() {
+    /**
+     * Returns the settings without the broker's own dynamic values. That leaves the file's, because Kafka allows no cluster-wide default
+     * for these configs.
+     */
+    private BrokerSettings settingsInFile() {
         return StartHazards.without(
                 broker, Source.DYNAMIC_BROKER, broker.values().keySet());
     }

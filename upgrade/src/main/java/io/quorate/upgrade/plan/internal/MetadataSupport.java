@@ -7,16 +7,21 @@ import io.quorate.upgrade.version.ReleaseTable;
 import java.util.Map;
 import java.util.Optional;
 
-/** Says why a release cannot read a cluster's metadata. A release that the table lacks gets the benefit of the doubt. */
+/**
+ * Explains why a release cannot read a cluster's metadata, so that a node could not start with it. The preflight asks if a node's pod
+ * template or symlink names another release than the node runs. The run asks before a finalization, for the levels that it is about to set.
+ * Each answer is a clause that follows "which".
+ */
 public final class MetadataSupport {
 
     public static final String REMEDY = "Correct the image in the pod template, or the symlink on the host.";
 
     private MetadataSupport() {}
 
+    /** Names the feature levels that the release does not support. Empty if it supports all, or if the table does not know the release. */
     public static Optional<String> kraftObstacle(
-            KafkaVersion release, Map<String, Integer> levels, ReleaseTable table) {
-        return table.release(release.line()).flatMap(facts -> levels.entrySet().stream()
+            KafkaVersion release, Map<String, Integer> featureLevels, ReleaseTable table) {
+        return table.release(release.line()).flatMap(facts -> featureLevels.entrySet().stream()
                 .filter(level -> level.getValue() > facts.maxLevel(level.getKey())
                         || (level.getKey().equals(ReleaseTable.METADATA_VERSION)
                                 && level.getValue() < facts.minMetadataVersion().orElse(0)))
@@ -26,6 +31,7 @@ public final class MetadataSupport {
                 .map(unsupported -> "does not support " + unsupported));
     }
 
+    /** Explains why the release cannot join a ZooKeeper cluster with this inter-broker protocol; empty if no reason is known. */
     public static Optional<String> zooKeeperObstacle(KafkaVersion release, Optional<ReleaseLine> protocol) {
         return release.major() >= 4
                 ? Optional.of("does not support ZooKeeper")

@@ -28,12 +28,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the edits of a broker's static configuration that take effect at its next start. */
+/**
+ * Finds pending edits: changes that somebody has made to a broker's file or pod template since it started, and that take effect at its next
+ * start. Without this comparison, a restart would apply them unchecked, even a shorter retention.
+ *
+ * <p>It compares the static values that the running broker reports with the {@link NextStart} that its lifecycle reads. The preflight uses
+ * it for the plan, and the run around the restart and the rollback of a node.
+ *
+ * <p>In a {@code Map<String, Optional<String>>} of this class, an empty value means that the file does not set the key. A missing key means
+ * that its value is unknown.
+ */
 public final class PendingEdits {
 
     private static final String METADATA_DIR = "metadata.log.dir";
 
-    /** The keys that are compared. Each has a rule, and none holds a secret. */
+    /** The keys that are compared. The checks have a rule for each of them, and none holds a secret. */
     public static final Set<String> KEYS = Stream.<Collection<String>>of(
                     InheritedConfigs.brokerKeys(),
                     ThreadCounts.KEYS,
@@ -53,26 +62,29 @@ public final class PendingEdits {
     public static final String UNPARSABLE_REMEDY =
             "Correct the value in the file or manifest. If Kafka never sees it, plan again with override(PreflightCheck.NEXT_START, reason).";
 
-    /** What a start script may replace, such as {@code %SIZE%} or {@code MAX_SIZE}. */
+    /** Matches a value that a start script may replace, such as {@code %SIZE%} or {@code MAX_SIZE}. */
     private static final Pattern PLACEHOLDER = Pattern.compile("[$%@#{<_].+|[A-Z]+_[A-Z0-9_]+|PLACEHOLDER");
 
     private PendingEdits() {}
 
-    /** What a broker read from its file when it started: empty if the file did not set a key. Omits undisclosed values. */
+    /** Returns the values that a running broker read from its file when it started. Omits those that the broker does not disclose. */
     public static Map<String, Optional<String>> loaded(BrokerSettings broker, Set<String> keys) {
-        Map<String, Optional<String>> found = new TreeMap<>();
+        Map<String, Optional<String>> values = new TreeMap<>();
         for (String key : keys) {
             Optional<ConfigValue> inFile = broker.at(ConfigValue.Source.STATIC_BROKER, key);
             if (inFile.filter(ConfigValue::isHidden).isEmpty()) {
-                found.put(key, inFile.map(ConfigValue::value));
+                values.put(key, inFile.map(ConfigValue::value));
             }
         }
-        return found;
+        return values;
     }
 
-    /** The change from the loaded values to those of the next start, without the keys that the run's own change overwrites. */
-    public static ConfigChange between(Map<String, Optional<String>> loaded, NextStart next, ConfigChange own) {
-        Set<String> skipped = Changes.keys(own);
+    /**
+     * Returns the change from the loaded values to those of the next start. Omits the keys that are unreadable in the next start, and those
+     * that the run's own change overwrites.
+     */
+    public static ConfigChange between(Map<String, Optional<String>> loaded, NextStart next, ConfigChange runChange) {
+        Set<String> skipped = Changes.keys(runChange);
         skipped.addAll(next.unreadable().keySet());
         Map<String, String> set = new TreeMap<>();
         Set<String> unset = new TreeSet<>();
@@ -89,7 +101,7 @@ public final class PendingEdits {
         return ConfigChange.of(set, unset);
     }
 
-    /** The values of a start that are readable and well-formed: empty if it does not set a key. */
+    /** Returns a start's values of the compared keys. Omits those that are unreadable or malformed. */
     public static Map<String, Optional<String>> values(NextStart start) {
         Map<String, Optional<String>> values = new TreeMap<>();
         for (String key : KEYS) {
@@ -102,33 +114,36 @@ public final class PendingEdits {
         return values;
     }
 
-    /** A clause for each value that Kafka would exit on, and that the run's own change does not overwrite. */
+    /**
+     * Returns a clause for each value that would make Kafka exit at the start. Skips keys that the starting release does not know, keys
+     * that the run's own change overwrites, and placeholders.
+     */
     public static List<String> unparsable(
-            NextStart next, ConfigChange own, Optional<KafkaVersion> target, @Nullable DetectedVersion running) {
+            NextStart next, ConfigChange runChange, Optional<KafkaVersion> target, @Nullable DetectedVersion running) {
         Optional<ReleaseLine> release = target.or(next::release)
                 .map(KafkaVersion::line)
                 .or(() -> Optional.ofNullable(running).flatMap(DetectedVersion::line));
-        List<String> found = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
         next.settings().forEach((key, value) -> {
-            boolean isRead = release.stream().allMatch(line -> BrokerKeys.isKnown(key, line.major(), line.minor()));
-            if (isRead
-                    && !Changes.keys(own).contains(key)
+            boolean isKnownToRelease = release.stream().allMatch(line -> BrokerKeys.isKnown(key, line.major(), line.minor()));
+            if (isKnownToRelease
+                    && !Changes.keys(runChange).contains(key)
                     && !PLACEHOLDER.matcher(value).matches()) {
                 BrokerKeys.complaint(key, value)
-                        .ifPresent(type -> found.add(
-                                "cannot start with " + key + "=" + value + ", because Kafka expects " + type));
+                        .ifPresent(expected -> problems.add(
+                                "cannot start with " + key + "=" + value + ", because Kafka expects " + expected));
             }
         });
-        return found;
+        return problems;
     }
 
-    /** Writes a change into these values. */
+    /** Writes a change into the given map. */
     public static void apply(ConfigChange change, Map<String, Optional<String>> values) {
         change.set().forEach((key, value) -> values.put(key, Optional.of(value)));
         change.unset().forEach(key -> values.put(key, Optional.empty()));
     }
 
-    /** A start with exactly these values. A key that they omit is unreadable. */
+    /** Returns a {@link NextStart} with exactly these values. A compared key that the map lacks is marked as unreadable. */
     public static NextStart startWith(Map<String, Optional<String>> loaded) {
         Set<String> omitted = new TreeSet<>(KEYS);
         omitted.removeAll(loaded.keySet());
@@ -137,28 +152,32 @@ public final class PendingEdits {
         return start.build();
     }
 
-    /** The log dirs of a configuration; none if they are unreadable. */
+    /** Returns the log dirs of a start; none if they are unreadable. */
     public static List<String> logDirs(NextStart start) {
         return directories(start, List.of("log.dirs", "log.dir"));
     }
 
-    /** Whether a log dir that a broker reports, always by its absolute path, is one of those in a configuration. */
+    /**
+     * Whether a log dir that a broker reports is one of the configured ones. A broker always reports an absolute path, so a relative path
+     * matches its end.
+     */
     public static boolean isAmong(String reported, List<String> configured) {
         return configured.stream()
-                .map(PendingEdits::path)
-                .anyMatch(one -> path(reported).equals(one) || (!one.startsWith("/") && reported.endsWith("/" + one)));
+                .map(PendingEdits::normalizePath)
+                .anyMatch(dir -> normalizePath(reported).equals(dir) || (!dir.startsWith("/") && reported.endsWith("/" + dir)));
     }
 
-    private static String path(String text) {
+    private static String normalizePath(String text) {
         return text.strip().replace('\\', '/').replaceAll("/+", "/").replaceAll("^\\./|/$", "");
     }
 
-    /** The directory of the metadata log; empty if it is unreadable. */
+    /** Returns the directory of the metadata log, which defaults to the first log dir; empty if it is unreadable. */
     public static Optional<String> metadataDir(NextStart start) {
         return directories(start, List.of(METADATA_DIR, "log.dirs", "log.dir")).stream()
                 .findFirst();
     }
 
+    /** Returns the directories in the first of these keys that is set, or Kafka's default. Returns none if an unreadable key comes first. */
     private static List<String> directories(NextStart start, List<String> keys) {
         for (String key : keys) {
             String value = start.settings().get(key);
@@ -171,7 +190,10 @@ public final class PendingEdits {
         return List.of("/tmp/kafka-logs");
     }
 
-    /** Whether a plan has found a node whose restart changes more than was requested. */
+    /**
+     * Whether a plan has found a node whose restart changes more than was requested: by a pending edit, another release or a lost
+     * directory.
+     */
     public static boolean areFoundIn(PreflightReport report) {
         return report.findings().stream()
                 .anyMatch(finding -> finding.check() == PreflightCheck.NEXT_START

@@ -14,23 +14,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The change of a pin: a dynamic retention or roll time that equals the one in a broker's file, and would override its new value.
+ * A change of a pin, which a run makes together with the change of the brokers' files. A pin is a dynamic retention or roll time that
+ * repeats the time in a broker's file, so that a Kafka bug ({@link RetentionReset}) cannot reset it. Left alone, it would override the
+ * file's new time.
  *
- * @param scope a broker id, or {@link #CLUSTER}
- * @param from in milliseconds, like {@code to}; -1 is unlimited
+ * <p>{@link PinRules} finds these changes for the plan. The run raises a pin before its first stop, and shortens one after its last
+ * restart.
+ *
+ * @param scope a broker id, or {@link #CLUSTER} for the cluster-wide default
+ * @param key one of {@link #KEYS}
+ * @param from the old time in milliseconds; -1 is unlimited
+ * @param to the new time, in the same form
  */
 public record PinChange(String scope, String key, long from, long to) {
     public static final String CLUSTER = "cluster";
     public static final List<String> KEYS = List.of(RetentionReset.RETENTION, "log.roll.ms");
 
-    private static final Pattern STORED =
+    private static final Pattern STORED_FORMAT =
             Pattern.compile("(cluster|\\d{1,10})/(log\\.(?:retention|roll)\\.ms)=(-?\\d+) -> (-?\\d+)");
 
     /** Reads what {@link #store} wrote. */
     public static List<PinChange> parse(Map<String, String> stored) {
         List<PinChange> pins = new ArrayList<>();
         stored.forEach((name, value) -> {
-            Matcher parts = STORED.matcher(name + "=" + value);
+            Matcher parts = STORED_FORMAT.matcher(name + "=" + value);
             if (!parts.matches()) {
                 throw new IllegalArgumentException(
                         "Expected a pin change such as cluster/log.retention.ms=1 -> 2, found " + name + "=" + value);
@@ -41,25 +48,26 @@ public record PinChange(String scope, String key, long from, long to) {
         return pins;
     }
 
-    /** The format of plans, tickets and journals. */
+    /** Returns the form that plans, tickets and journals store, such as {@code 1000 -> 2000} under {@code cluster/log.retention.ms}. */
     public static Map<String, String> store(List<PinChange> pins) {
         Map<String, String> stored = new TreeMap<>();
         pins.forEach(pin -> stored.put(pin.scope + "/" + pin.key, pin.from + " -> " + pin.to));
         return stored;
     }
 
-    /** The scope from which a broker takes its dynamic value. */
+    /** Returns the scope from which a broker takes a dynamic value: its id if it has a value of its own, and otherwise the cluster. */
     public static String scopeOf(int nodeId, BrokerSettings broker, String key) {
         return broker.at(Source.DYNAMIC_BROKER, key).isPresent() ? String.valueOf(nodeId) : CLUSTER;
     }
 
+    /** Returns the broker's dynamic time, its own or the cluster's; empty if it has none, or if that is not a number. */
     public static Optional<Long> dynamic(BrokerSettings broker, String key) {
-        return broker.isDynamic(key) ? millis(broker, key) : Optional.empty();
+        return broker.isDynamic(key) ? effectiveMillis(broker, key) : Optional.empty();
     }
 
-    /** The time that the broker would use without a dynamic value; empty if it is not a number. */
+    /** Returns the time that the broker would use without a dynamic value, in milliseconds; empty if it is unknown or not a number. */
     public static Optional<Long> inFile(BrokerSettings broker, String key) {
-        return millis(withoutDynamic(broker, key), key);
+        return effectiveMillis(withoutDynamic(broker, key), key);
     }
 
     static BrokerSettings withoutDynamic(BrokerSettings broker, String key) {
@@ -67,7 +75,7 @@ public record PinChange(String scope, String key, long from, long to) {
         return broker.with(Source.DYNAMIC_BROKER, removal).with(Source.DYNAMIC_CLUSTER_DEFAULT, removal);
     }
 
-    private static Optional<Long> millis(BrokerSettings broker, String key) {
+    private static Optional<Long> effectiveMillis(BrokerSettings broker, String key) {
         try {
             return broker.effective(key)
                     .map(value -> Math.max(-1, Long.parseLong(value.value().strip())));
@@ -76,6 +84,7 @@ public record PinChange(String scope, String key, long from, long to) {
         }
     }
 
+    /** Whether the new time is longer than the old one. Unlimited is the longest. */
     public boolean isRaise() {
         return from >= 0 && (to < 0 || to > from);
     }
@@ -84,11 +93,15 @@ public record PinChange(String scope, String key, long from, long to) {
         return new PinChange(scope, key, /* from= */ to, /* to= */ from);
     }
 
-    /** Whether a broker takes its time from this scope. A change for one broker does not reach it unless it has a value of its own. */
+    /**
+     * Whether a broker takes its time from this pin's scope. The cluster's pin applies to the brokers without a dynamic value of their own.
+     * A pin of one broker applies to it only while it has such a value.
+     */
     public boolean reaches(int nodeId, BrokerSettings broker) {
         return scope.equals(scopeOf(nodeId, broker, key));
     }
 
+    /** Returns the broker's settings after this change; unchanged if the pin does not apply to that broker. */
     public BrokerSettings applyTo(int nodeId, BrokerSettings broker) {
         Source level = scope.equals(CLUSTER) ? Source.DYNAMIC_CLUSTER_DEFAULT : Source.DYNAMIC_BROKER;
         return reaches(nodeId, broker)
@@ -101,7 +114,10 @@ public record PinChange(String scope, String key, long from, long to) {
                 + from + " to " + to;
     }
 
-    /** Offers this change to an operator. It sets the value, because {@code configs()} may have to replace a removal with a pin. */
+    /**
+     * Tells an operator how to make this change. The call sets the time instead of removing the dynamic value, because
+     * {@code quorate.configs()} may have to replace a removal with a pin.
+     */
     public String remedy() {
         return (isRaise() ? "To raise it to " : "To shorten it to ") + RetentionReset.describe(to)
                 + (scope.equals(CLUSTER) ? " for the whole cluster" : "")
@@ -111,7 +127,7 @@ public record PinChange(String scope, String key, long from, long to) {
                 + ", call " + call();
     }
 
-    /** The call with which an operator makes this change. */
+    /** Returns the Java call, as text, with which an operator makes this change. */
     public String call() {
         return call(scope, key, to);
     }

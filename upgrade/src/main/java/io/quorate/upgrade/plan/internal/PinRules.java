@@ -16,17 +16,25 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 
 /**
- * Decides what a request does to dynamic retention and roll times. Plans and runs both ask, because a stored plan or journal may hold
- * changes that these rules forbid.
+ * Decides which pins a request changes, and to what time. A pin is a dynamic retention or roll time that repeats the time in a broker's
+ * file (see {@link PinChange}). If it stayed, a new time in the file would have no effect. If it were shortened too freely, brokers that
+ * were to keep their time would delete records.
+ *
+ * <p>The planner uses these rules to find the changes. The run asks again after its restarts, because a stored plan or journal may hold
+ * changes that the rules forbid. A time is <em>stated</em> if the request sets it in a broker's file, in any unit.
  *
  * <ol>
- *   <li>Only a pin changes, and only to a time that the request states. Removing a line states none.
- *   <li>It changes where it is set. No broker gets a value of its own, which would hide later changes of the cluster's default.
- *   <li>It rises to the longest stated time. It gets shorter only if the request states that time for each broker that uses it.
+ *   <li>Only a pin changes, not any other dynamic time, and only to a stated time. Removing a key from the file states no time.
+ *   <li>A pin changes in the scope where it is set. No broker gets a value of its own, which would hide later changes of the cluster's
+ *       default.
+ *   <li>A pin rises to the longest stated time. It gets shorter only if the request states that time for every broker that uses it.
  * </ol>
  *
- * @param brokers their settings with the request's changes of the files
- * @param changes the request's change of each broker's file
+ * <p>For example, brokers 1 and 2 use a cluster-wide pin of 14 days. Stating 30 days for broker 1 raises the pin for both. Stating 3 days
+ * for broker 1 leaves the pin, with a warning. Stating 3 days for both shortens it.
+ *
+ * @param brokers each broker's settings after the request has changed its file
+ * @param changes returns the request's change of a broker's file, by node id
  */
 public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigChange> changes) {
     /** Whether a broker config is a retention or roll time, in any unit. */
@@ -35,45 +43,49 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
     }
 
     /**
-     * The pins that change with the files.
+     * Returns the changes of pins that go with the request's changes of the files.
      *
      * @param before the settings before the request, of the brokers that were read with synonyms
      */
     public List<PinChange> find(Map<Integer, BrokerSettings> before) {
         List<PinChange> found = new ArrayList<>();
         for (String key : PinChange.KEYS) {
+            // A dynamic time is a pin only if it equals the file's time on a broker for which a time is stated.
             before.forEach((node, broker) -> PinChange.dynamic(broker, key)
                     .filter(from -> PinChange.inFile(broker, key).equals(Optional.of(from)))
                     .flatMap(from -> toStatedTime(PinChange.scopeOf(node, broker, key), key, from))
-                    .filter(pin -> stated(node, key).isPresent())
+                    .filter(pin -> statedTime(node, key).isPresent())
                     .ifPresent(found::add));
         }
         return found.stream().distinct().toList();
     }
 
-    /** The change that the request makes to a pin with this value, if any. */
+    /** Returns the change of a pin to the longest stated time that the rules allow; empty if there is none. */
     public Optional<PinChange> toStatedTime(String scope, String key, long from) {
         return brokers.keySet().stream()
-                .flatMap(node -> stated(node, key).stream())
+                .flatMap(node -> statedTime(node, key).stream())
                 .distinct()
                 .map(to -> new PinChange(scope, key, from, to))
                 .filter(pin -> pin.to() != from && allows(pin))
-                // Unlimited is -1, the largest unsigned number.
+                // Compare unsigned, so that -1 (unlimited) is the longest time.
                 .max(Comparator.comparing(PinChange::to, Long::compareUnsigned));
     }
 
-    /** Whether the request gives the new time to one broker that uses the pin, or to all of them if it is shorter. */
+    /**
+     * Whether rule 3 allows a change. A raise needs one broker that uses the pin and gets the new time; a shorter time needs all of them. A
+     * broker gets the time if it is stated, and no synonym in the file overrides it.
+     */
     public boolean allows(PinChange pin) {
         Optional<Long> time = Optional.of(pin.to());
-        List<Boolean> given = brokers.entrySet().stream()
+        List<Boolean> getsNewTime = brokers.entrySet().stream()
                 .filter(broker -> pin.reaches(broker.getKey(), broker.getValue()))
-                .map(broker -> stated(broker.getKey(), pin.key()).equals(time)
+                .map(broker -> statedTime(broker.getKey(), pin.key()).equals(time)
                         && PinChange.inFile(broker.getValue(), pin.key()).equals(time))
                 .toList();
-        return given.contains(true) && (pin.isRaise() || !given.contains(false));
+        return getsNewTime.contains(true) && (pin.isRaise() || !getsNewTime.contains(false));
     }
 
-    /** The brokers that a raised pin reaches although their files have another time. */
+    /** Returns the brokers that get the pin's new time although their files have another. */
     public List<Integer> alsoRaisedBy(PinChange pin) {
         return brokers.entrySet().stream()
                 .filter(broker -> pin.reaches(broker.getKey(), broker.getValue())
@@ -82,12 +94,12 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
                 .toList();
     }
 
-    /** The time that the request writes into a broker's file. */
-    private Optional<Long> stated(int nodeId, String key) {
+    /** Returns the time that the request writes into a broker's file, in milliseconds; empty if it sets none. */
+    private Optional<Long> statedTime(int nodeId, String key) {
         return PinChange.inFile(Changes.applied(changes.apply(nodeId), new BrokerSettings(Map.of())), key);
     }
 
-    /** A sentence with a remedy for each time that the request sets or removes without effect. */
+    /** Returns a sentence with a remedy for each time that the request sets or removes without effect. */
     public List<String> withoutEffect() {
         Map<String, Set<Integer>> remarks = new LinkedHashMap<>();
         brokers.forEach((node, broker) -> PinChange.KEYS.stream()
@@ -101,23 +113,25 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
 
     private List<String> withoutEffect(int nodeId, BrokerSettings broker, String key) {
         ConfigChange change = changes.apply(nodeId);
-        Set<String> edited = Changes.keys(change);
-        edited.retainAll(InheritedConfigs.synonyms(key));
+        Set<String> changedSynonyms = Changes.keys(change);
+        changedSynonyms.retainAll(InheritedConfigs.synonyms(key));
         List<String> remarks = new ArrayList<>();
-        for (String name : edited) {
+        // The file has a stronger synonym, such as log.retention.ms beside a changed log.retention.hours.
+        for (String name : changedSynonyms) {
             PinChange.withoutDynamic(broker, key)
                     .overriding(name)
                     .ifPresent(other -> remarks.add(name + " has no effect, because the file also has "
                             + other.getKey() + "=" + other.getValue().value() + ", which overrides the " + name
                             + ". Set or remove " + other.getKey() + " in the request"));
         }
-        Optional<Long> dynamic = PinChange.dynamic(broker, key);
-        Optional<Long> wanted = stated(nodeId, key).or(() -> PinChange.inFile(broker, key));
-        if (!edited.isEmpty() && dynamic.isPresent() && !dynamic.equals(wanted)) {
+        // A dynamic time stays, and overrides the file.
+        Optional<Long> dynamicTime = PinChange.dynamic(broker, key);
+        Optional<Long> wantedTime = statedTime(nodeId, key).or(() -> PinChange.inFile(broker, key));
+        if (!changedSynonyms.isEmpty() && dynamicTime.isPresent() && !dynamicTime.equals(wantedTime)) {
             String scope = PinChange.scopeOf(nodeId, broker, key);
-            remarks.add("the change of the file has no effect: the dynamic " + key + "=" + dynamic.get()
-                    + ", which overrides the " + Text.and(edited) + " there, stays. If that is intended, do nothing. "
-                    + wanted.map(time -> new PinChange(scope, key, dynamic.get(), time).remedy())
+            remarks.add("the change of the file has no effect: the dynamic " + key + "=" + dynamicTime.get()
+                    + ", which overrides the " + Text.and(changedSynonyms) + " there, stays. If that is intended, do nothing. "
+                    + wantedTime.map(time -> new PinChange(scope, key, dynamicTime.get(), time).remedy())
                             .orElse("Change it with quorate.configs()"));
         }
         return remarks;

@@ -10,7 +10,11 @@ import io.quorate.upgrade.plan.RestartPolicy;
 import java.util.List;
 import java.util.Map;
 
-/** The facts of a plan that say how careful its run is. */
+/**
+ * Adds to a plan's facts and approval what decides how careful its run is: the restart policy, the overrides and the risks that were shown.
+ * Upgrade plans and migration plans use it for their fingerprints and tickets. Without it, an approved ticket would also cover a less
+ * careful plan.
+ */
 public final class SafetyFacts {
     private SafetyFacts() {}
 
@@ -22,19 +26,23 @@ public final class SafetyFacts {
         overrides.keySet().forEach(check -> facts.put("check " + check.name(), "overridden"));
     }
 
-    /** An override is the consent to a check that failed, so it may follow the review. */
+    /**
+     * Returns what a ticket approves besides the plan's facts. An override is the consent to a check that the reviewer saw fail, so it may
+     * be added after the review. A risk of unclean elections becomes a term, so that a ticket without it does not cover the plan.
+     */
     public static Approval approval(PreflightReport preflight) {
         Approval approval = new Approval();
-        for (PreflightFinding found : preflight.findings()) {
-            if (found.severity() == PreflightFinding.Severity.FAILED) {
-                approval.onceAllowed(Map.of("check " + found.check().name(), "overridden"), List.of());
+        for (PreflightFinding finding : preflight.findings()) {
+            if (finding.severity() == PreflightFinding.Severity.FAILED) {
+                approval.onceAllowed(Map.of("check " + finding.check().name(), "overridden"), List.of());
             }
-            if (found.check() == PreflightCheck.UNCLEAN_ELECTION
-                    && found.severity() != PreflightFinding.Severity.PASSED) {
+            if (finding.check() == PreflightCheck.UNCLEAN_ELECTION
+                    && finding.severity() != PreflightFinding.Severity.PASSED) {
                 approval.terms(List.of("risk UNCLEAN_ELECTION"));
             }
         }
-        // The facts have only the request's values.
+        // The facts hold only the request's values. So if the restart changes more than those, the cause of each loss
+        // becomes a term too.
         return PendingEdits.areFoundIn(preflight) ? approval.terms(Victims.causes(preflight)) : approval;
     }
 }

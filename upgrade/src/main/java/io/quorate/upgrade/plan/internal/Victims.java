@@ -9,13 +9,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The findings that name topics which may lose records or availability. An approver must see each different one. */
+/**
+ * Handles the text of findings that name topics which may lose records or availability. An approver must see each different line of them,
+ * so a plan's text and report merge similar lines instead of cutting the list short. Tickets and runs use the causes of losses to tell
+ * whether a loss is one that the plan showed.
+ */
 public final class Victims {
-    /** Of the topics with an equal change, this many are named, and the rest counted. */
+    /** The most topics that one line names when it is shown. The rest are only counted. */
     public static final int NAMED = 100;
 
     private Victims() {}
 
+    /** Whether the findings of this check can name topics at risk. */
     public static boolean areNamedBy(PreflightCheck check) {
         return switch (check) {
             case DATA_LOSS, CLIENT_BREAK, CONFIGS, NEXT_START, REDUNDANCY, UNCLEAN_ELECTION -> true;
@@ -25,24 +30,24 @@ public final class Victims {
 
     /** Merges lines of the form "TOPIC has ..." that differ only in the topic. */
     public static List<String> merged(List<String> lines) {
-        Map<String, List<String>> topics = new LinkedHashMap<>();
+        Map<String, List<String>> topicsByText = new LinkedHashMap<>();
         for (String line : lines.stream().distinct().toList()) {
-            int end = line.startsWith(" has ", line.indexOf(' ')) ? line.indexOf(' ') : 0;
-            topics.computeIfAbsent(line.substring(end), any -> new ArrayList<>())
-                    .add(line.substring(0, end));
+            int topicEnd = line.startsWith(" has ", line.indexOf(' ')) ? line.indexOf(' ') : 0;
+            topicsByText.computeIfAbsent(line.substring(topicEnd), any -> new ArrayList<>())
+                    .add(line.substring(0, topicEnd));
         }
         List<String> merged = new ArrayList<>();
-        topics.forEach(
+        topicsByText.forEach(
                 (text, names) -> merged.add((names.size() > 1 ? "each of " : "") + Text.list(names, NAMED) + text));
         return merged;
     }
 
-    /** What a line of {@code DATA_LOSS} says will happen, without its explanation and its topics. Tickets store these words. */
+    /** Returns what a line of {@code DATA_LOSS} says will happen, without its explanation and its topics. Tickets store these words. */
     public static String cause(String line) {
         return line.split(": |\\. Topics: ", 2)[0];
     }
 
-    /** The causes of the losses that a plan shows. */
+    /** Returns the cause of each loss that a plan shows. */
     public static List<String> causes(PreflightReport report) {
         return report.findings().stream()
                 .filter(finding -> finding.check() == PreflightCheck.DATA_LOSS)

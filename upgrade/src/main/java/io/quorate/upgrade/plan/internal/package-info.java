@@ -1,5 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Helpers that plans share with runs, reports and JSON. Not API. */
+/**
+ * Rules and helpers that the planner shares with runs, reports and JSON. Not API.
+ *
+ * <ul>
+ *   <li>What a request changes on each node: {@code Changes}.
+ *   <li>What else a start changes: {@code PendingEdits}, {@code MetadataSupport} and {@code StartHazards}.
+ *   <li>The first start with KRaft in a migration: {@code KraftStart} and {@code DynamicListeners}.
+ *   <li>Dynamic retention and roll times that must change with the files: {@code PinRules} and {@code PinChange}.
+ *   <li>What an approver sees and approves: {@code SafetyFacts} and {@code TopicRiskFindings}.
+ *   <li>Parsing listener settings: {@code BrokerListeners}.
+ * </ul>
+ */
 @NullMarked
 package io.quorate.upgrade.plan.internal;
 
