@@ -4,11 +4,15 @@ package io.quorate.upgrade.internal;
 import java.util.List;
 
 /**
- * The broker settings that KRaft controllers read from their own files. The lists follow what {@code ControllerServer},
- * {@code ControllerApis}, {@code ControllerConfigurationValidator} and {@code ConfigurationControlManager} of Kafka 3.9.2 read.
+ * Lists the broker settings that KRaft controllers read from their own files. In ZooKeeper mode the controller is a broker and has these
+ * values, so a migration that did not carry them over would silently change what the cluster does. The planner of a migration uses the
+ * lists to copy settings or to demand them. The planner of a restart uses them to recognize a setting that brokers ignore.
+ *
+ * <p>The lists follow what {@code ControllerServer}, {@code ControllerApis}, {@code ControllerConfigurationValidator} and
+ * {@code ConfigurationControlManager} of Kafka 3.9.2 read.
  */
 public final class ControllerConfigs {
-    /** They change what the cluster does, so the brokers must agree on them. */
+    /** These change what the cluster does, so the brokers must agree on them unless the request gives the controllers a value. */
     public static final List<String> BEHAVIOR = List.of(
             "auto.leader.rebalance.enable",
             "controller.quota.window.num",
@@ -68,14 +72,15 @@ public final class ControllerConfigs {
             "create.topic.policy.class.name",
             "principal.builder.class");
 
-    /** Brokers report only that these are set. */
+    /** Brokers report that these are set, but not their values, so the request must supply them for the controllers. */
     public static final List<String> UNREADABLE = List.of(
             "allow.everyone.if.no.acl.found",
             "delegation.token.master.key",
             "delegation.token.secret.key",
             "super.users");
 
-    private static final List<String> ALSO_OF_CONTROLLERS = List.of(
+    /** Further keys that only controllers apply. They are not copied. */
+    private static final List<String> OTHER_CONTROLLER_KEYS = List.of(
             "alter.config.policy.class.name",
             "broker.session.timeout.ms",
             "create.topic.policy.class.name",
@@ -88,9 +93,12 @@ public final class ControllerConfigs {
         return BEHAVIOR.contains(key) || TOPIC_DEFAULTS.contains(key);
     }
 
-    /** Whether a broker's value has no effect, or only on the topics that it creates automatically. */
+    /**
+     * Whether the controllers' value is the one that counts in KRaft mode. A broker's value then has no effect, or only on the topics that
+     * it creates automatically.
+     */
     public static boolean isAppliedByControllers(String key) {
-        return ALSO_OF_CONTROLLERS.contains(key)
+        return OTHER_CONTROLLER_KEYS.contains(key)
                 || (BEHAVIOR.contains(key) && !key.matches("min\\.insync\\..*|password\\..*|remote\\..*"));
     }
 }

@@ -12,11 +12,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads tables that are shipped in the jar: comma-separated, a line of names first, quotes around cells with commas. */
+/**
+ * Reads the CSV tables of Kafka's releases, features and settings that are shipped in the jar, for the classes that look them up. The first
+ * line names the columns. A cell that contains a comma is enclosed in double quotes; a cell cannot contain a quote or a line break.
+ */
 public final class DataFile {
     private DataFile() {}
 
-    /** Returns the rows of a file beside a class, each by column name. */
+    /** Returns the rows of the resource that lies beside a class, each as a map from column name to cell. */
     public static List<Map<String, String>> rows(Class<?> beside, String name) {
         try (InputStream file = beside.getResourceAsStream(name)) {
             if (file == null) {
@@ -24,13 +27,13 @@ public final class DataFile {
             }
             BufferedReader lines = new BufferedReader(new InputStreamReader(file, StandardCharsets.UTF_8));
             List<Map<String, String>> rows = new ArrayList<>();
-            List<String> names = List.of();
+            List<String> columnNames = List.of();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                List<String> cells = cells(line);
-                if (names.isEmpty()) {
-                    names = cells;
+                List<String> cells = splitIntoCells(line);
+                if (columnNames.isEmpty()) {
+                    columnNames = cells;
                 } else {
-                    rows.add(row(names, cells));
+                    rows.add(cellsByColumn(columnNames, cells));
                 }
             }
             return rows;
@@ -39,18 +42,18 @@ public final class DataFile {
         }
     }
 
-    private static Map<String, String> row(List<String> names, List<String> cells) {
-        if (cells.size() != names.size()) {
-            throw new IllegalStateException("Row " + cells + " does not have one cell for each of " + names);
+    private static Map<String, String> cellsByColumn(List<String> columnNames, List<String> cells) {
+        if (cells.size() != columnNames.size()) {
+            throw new IllegalStateException("Row " + cells + " does not have one cell for each of " + columnNames);
         }
         Map<String, String> row = new HashMap<>();
-        for (int i = 0; i < names.size(); i++) {
-            row.put(names.get(i), cells.get(i));
+        for (int i = 0; i < columnNames.size(); i++) {
+            row.put(columnNames.get(i), cells.get(i));
         }
         return row;
     }
 
-    private static List<String> cells(String line) {
+    private static List<String> splitIntoCells(String line) {
         List<String> cells = new ArrayList<>();
         StringBuilder cell = new StringBuilder();
         boolean quoted = false;

@@ -2,8 +2,12 @@
 package io.quorate.upgrade.internal;
 
 /**
- * From {@code metadata.version} 3.7-IV0 on, the active controller checks a feature level against every controller that has ever registered.
- * Kafka 4.4 can unregister one (KIP-1312), but only at a level that an older registration blocks. A new registration replaces the old one.
+ * Facts about controllers that were removed from the quorum, and can still block a finalization. The observer uses the level to decide
+ * whether to read the registrations. The planner's checks and a refused finalization show the remedy.
+ *
+ * <p>From {@code metadata.version} 3.7-IV0 on, the active controller checks a feature level against every controller that has ever
+ * registered. Kafka 4.4 can unregister one (KIP-1312), but only at a level that an older registration blocks. A new registration with the
+ * same node id replaces the old one, which is what the remedy does.
  */
 public final class FormerControllers {
     /** {@code metadata.version} 3.7-IV0. */

@@ -3,7 +3,10 @@ package io.quorate.upgrade.internal;
 
 import java.util.Locale;
 
-/** The printed words for eras, rolls, phases and node stages. The names of their constants are stored in plans and journals. */
+/**
+ * Translates the enum constants of eras, rolls, phases and node stages into the words that plans, progress and messages show. The constants
+ * cannot simply be renamed, because plans and journals store their names.
+ */
 public final class Names {
     private Names() {}
 

@@ -25,53 +25,58 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that speaks to controllers ({@code bootstrap.controllers}). One that has met a controller which does not know its
- * {@code metadata.version} yet fails forever, so each failure is followed by a new client. Thread-safe.
+ * Calls the KRaft controllers directly ({@code bootstrap.controllers}). A migration needs that when it is observed and while it runs,
+ * because brokers that use ZooKeeper cannot describe the quorum.
+ *
+ * <p>An {@code Admin} that has met a controller which does not know its {@code metadata.version} yet fails forever. So the client is closed
+ * after each failure, and the next call creates a new one. Thread-safe.
  */
 public final class QuorumClient implements AutoCloseable {
-    /** Before a migration no controller listens, so this is spent on every plan. */
-    private static final Duration PROBE = Duration.ofSeconds(2);
+    /**
+     * The timeout of the check of the cluster id. It is short because no controller listens before a migration, so each plan waits it out.
+     */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Supplier<Admin> maker;
+    private final Supplier<Admin> adminFactory;
     private final Duration callTimeout;
     private @Nullable Admin admin;
 
-    public QuorumClient(Supplier<Admin> maker, Duration callTimeout) {
-        this.maker = maker;
+    public QuorumClient(Supplier<Admin> adminFactory, Duration callTimeout) {
+        this.adminFactory = adminFactory;
         this.callTimeout = callTimeout;
     }
 
-    /** Makes a call, and throws its error. */
-    public synchronized <T> T ask(Function<Admin, T> question) {
-        Admin asked = admin == null ? maker.get() : admin;
-        admin = asked;
+    /** Makes a call, with a new client if there is none. If the call throws, closes the client and passes the exception on. */
+    public synchronized <T> T ask(Function<Admin, T> request) {
+        Admin client = admin == null ? adminFactory.get() : admin;
+        admin = client;
         try {
-            return question.apply(asked);
+            return request.apply(client);
         } catch (RuntimeException e) {
             close();
             throw e;
         }
     }
 
-    /** Returns why the client is connected to another cluster; nothing if it is not, or no controller responds promptly. */
+    /** Returns a reason if the controllers belong to another cluster; empty if they do not, or if none responds promptly. */
     public Optional<String> mismatch(String clusterId) {
         try {
-            return mismatch(clusterId, PROBE);
+            return mismatch(clusterId, PROBE_TIMEOUT);
         } catch (KafkaException e) {
             return Optional.empty();
         }
     }
 
     private Optional<String> mismatch(String clusterId, Duration timeout) {
-        String found = ask(client -> new AdminCalls(client, timeout)
+        String actualClusterId = ask(client -> new AdminCalls(client, timeout)
                 .withoutRetries()
                 .cluster()
                 .describe()
                 .get()
                 .clusterId());
-        return found.equals(clusterId)
+        return actualClusterId.equals(clusterId)
                 ? Optional.empty()
-                : Optional.of("the controllers' client is connected to cluster " + found
+                : Optional.of("the controllers' client is connected to cluster " + actualClusterId
                         + ", but the brokers belong to cluster " + clusterId + ". Check bootstrap.controllers");
     }
 
@@ -98,26 +103,32 @@ public final class QuorumClient implements AutoCloseable {
         }
     }
 
-    /** The dynamic configs of topics or of the cluster. A broker in migration mode would report those in ZooKeeper. */
+    /**
+     * The dynamic configs of topics or of the cluster as the controllers hold them. A broker in migration mode would report those in
+     * ZooKeeper.
+     */
     public Observed<Map<ConfigResource, Map<String, String>>> dynamicConfigs(Set<ConfigResource> resources) {
         try {
             return ask(client -> new AdminCalls(client, callTimeout)
                     .configs()
-                    .describe(resources, key -> key, QuorumClient::ownValues)
+                    .describe(resources, key -> key, QuorumClient::dynamicValues)
                     .observed(ConfigResource::name));
         } catch (KafkaException e) {
             return Observed.unavailable(AdminErrors.gap("configs at the controllers", e));
         }
     }
 
-    private static Map<String, String> ownValues(ConfigResource resource, Config config) {
+    private static Map<String, String> dynamicValues(ConfigResource resource, Config config) {
         return config.entries().stream()
                 .filter(entry -> entry.value() != null
                         && (resource.isDefault() || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG))
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    /** The quorum of this cluster as its controllers see it. They support few requests, so {@code ClusterObserver} cannot ask them. */
+    /**
+     * The quorum as its controllers report it; a gap if they belong to another cluster. Controllers support few requests, so
+     * {@code ClusterObserver} cannot ask them.
+     */
     public Observed<MetadataQuorum> quorum(String clusterId) {
         try {
             Optional<String> mismatch = mismatch(clusterId, callTimeout);

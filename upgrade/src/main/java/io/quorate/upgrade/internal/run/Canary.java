@@ -3,15 +3,21 @@ package io.quorate.upgrade.internal.run;
 
 import java.util.List;
 
-/** Writes and reads records of its own, to see that both still work. */
+/**
+ * Writes test records to a topic and reads them back, to show that clients can still use the cluster, which its metadata alone does not
+ * prove. The run uses it before the first restart and after each wave, and to cause a write through a restarted broker. It is {@link #NONE}
+ * unless the user has named a canary topic.
+ *
+ * <p>This is not the canary wave, the first node of a role that a roll restarts.
+ */
 public interface Canary extends AutoCloseable {
-    /** Makes its topic, if it is not there; returns what kept it from that for now. */
+    /** Creates the topic unless it exists. Returns why that is not possible yet, or an empty list once it exists. The caller polls. */
     List<String> createTopic();
 
-    /** Opens what it writes and reads with, once its topic is there. */
+    /** Opens the producer and the consumer. Call it after {@link #createTopic} has succeeded. */
     void prepare();
 
-    /** Writes, and reads all that it wrote; sentences about what was lost, doubled or not possible. */
+    /** Writes records and reads them back. Returns a sentence for each problem: a lost record, or a failed write or read. */
     List<String> check();
 
     @Override

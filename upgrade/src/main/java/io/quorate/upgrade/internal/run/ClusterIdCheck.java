@@ -12,47 +12,55 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Keeps a plan from running on a cluster that it was not made for. */
+/**
+ * Keeps a plan from running on a cluster that it was not made for. With wrong bootstrap servers or wrong hosts, a run would judge the
+ * safety of one cluster and stop the nodes of another.
+ *
+ * <p>Before each call opens the journal, {@link #mismatch(UpgradePlan, ClusterGateway, BrokerLifecycle)} checks both the client and the
+ * hosts. During the run, {@link #haltIfOther} checks the states on which the gate and other decisions rest.
+ */
 public final class ClusterIdCheck {
     private ClusterIdCheck() {}
 
     /**
-     * Compares the plan with the client's cluster and with the storage of the lifecycle's nodes. A cluster that does not respond is not
-     * refused: a resumed run may have to start its only node. The run checks again.
+     * Returns the reason to refuse the plan if the client's cluster, or the storage of one of the lifecycle's nodes, has another cluster
+     * id. A cluster that does not respond is not refused, because a resumed run may have to start its only node. The run checks again
+     * later.
      */
     public static Optional<String> mismatch(UpgradePlan plan, ClusterGateway gateway, BrokerLifecycle lifecycle) {
         return RequiredReads.attempt(() -> Observed.present(gateway.observeBrokers()))
                 .value()
-                .flatMap(state -> mismatch(plan, state))
-                .or(() -> mismatch(plan, lifecycle));
+                .flatMap(state -> findClientMismatch(plan, state))
+                .or(() -> findStorageMismatch(plan, lifecycle));
     }
 
-    private static Optional<String> mismatch(UpgradePlan plan, BrokerLifecycle lifecycle) {
-        Map<Integer, String> others = new TreeMap<>();
+    private static Optional<String> findStorageMismatch(UpgradePlan plan, BrokerLifecycle lifecycle) {
+        Map<Integer, String> otherClusterIdsByNode = new TreeMap<>();
         for (int node : plan.nodeIds()) {
             clusterId(lifecycle, node)
                     .filter(id -> !id.equals(plan.clusterId()))
-                    .ifPresent(id -> others.put(node, id));
+                    .ifPresent(id -> otherClusterIdsByNode.put(node, id));
         }
-        return others.isEmpty()
+        return otherClusterIdsByNode.isEmpty()
                 ? Optional.empty()
                 : Optional.of("The plan was made for cluster " + plan.clusterId()
-                        + ", but the lifecycle's nodes belong to other clusters: " + others
+                        + ", but the lifecycle's nodes belong to other clusters: " + otherClusterIdsByNode
                         + ". Check the lifecycle's hosts.");
     }
 
-    /** Empty if the lifecycle cannot tell, or does not have the node. */
+    /** The cluster id in a node's storage; empty if the lifecycle cannot read it, or does not have the node. */
     public static Optional<String> clusterId(BrokerLifecycle lifecycle, int nodeId) {
         return RunContext.ifKnown(() -> lifecycle.clusterId(nodeId)).flatMap(Observed::value);
     }
 
+    /** Ends the run as {@code BLOCKED} if the state was read from another cluster than the plan was made for. */
     public static void haltIfOther(UpgradePlan plan, ClusterState state) {
-        mismatch(plan, state).ifPresent(reason -> {
+        findClientMismatch(plan, state).ifPresent(reason -> {
             throw new RunStoppedException(Outcome.BLOCKED, reason);
         });
     }
 
-    private static Optional<String> mismatch(UpgradePlan plan, ClusterState state) {
+    private static Optional<String> findClientMismatch(UpgradePlan plan, ClusterState state) {
         return plan.clusterId().equals(state.clusterId())
                 ? Optional.empty()
                 : Optional.of(Reasons.typed(

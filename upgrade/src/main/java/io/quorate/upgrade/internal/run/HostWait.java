@@ -12,28 +12,39 @@ import java.net.ConnectException;
 import java.util.List;
 
 /**
- * Waits for a host that does not respond between the stop and the start of its node, because a run that ended would leave the node down.
- * It does not wait for a platform that starts stopped nodes by itself.
+ * Waits for a host that becomes unreachable between the stop and the start of its node, and repeats the lifecycle call that failed. Without
+ * that, a short network outage would end the run and leave the node down. Restarts and reverts update and start their nodes through this
+ * class.
+ *
+ * <p>It neither waits nor repeats calls on a platform that starts stopped nodes by itself, such as Kubernetes.
  */
 public record HostWait(RunContext context, int nodeId) {
-    private static final int ATTEMPTS = 5;
+    private static final int MAX_ATTEMPTS = 5;
 
-    /** Whether a call may have failed only because the host was unreachable. A short outage may be over already. */
+    /**
+     * Whether a call may have failed only because the host was unreachable: the connection failed, or the node's status is unknown now. The
+     * first covers a short outage that is already over. Always false on a platform that starts stopped nodes by itself.
+     */
     public boolean isOutage(LifecycleException failure) {
-        return isStartedByRun()
+        return runMustStartNode()
                 && !(failure instanceof FencedException)
                 && (failure.getCause() instanceof ConnectException || !isKnown(context.status(nodeId)));
     }
 
-    /** The status of a node that has stopped. */
+    /** {@link #status(String)} for a node that is known to have stopped. */
     public NodeStatus status() {
         return status("was left stopped");
     }
 
-    /** Ends the run if the status stays unknown for the node timeout; {@code fate} then says what became of the node. */
-    public NodeStatus status(String fate) {
+    /**
+     * Waits until the host reports the node's status, and ends the run if it stays unknown for the node timeout. On a platform that starts
+     * stopped nodes by itself, returns even an unknown status at once.
+     *
+     * @param consequence completes "Node 1 ..." in the message of the timeout, for example "was left stopped"
+     */
+    public NodeStatus status(String consequence) {
         NodeStatus status = context.status(nodeId);
-        if (isKnown(status) || !isStartedByRun()) {
+        if (isKnown(status) || !runMustStartNode()) {
             return status;
         }
         context.tracker().report("Waiting for the host of " + status.describe());
@@ -44,19 +55,22 @@ public record HostWait(RunContext context, int nodeId) {
         if (isKnown(status)) {
             return status;
         }
-        context.tracker().failed(nodeId, fate);
+        context.tracker().failed(nodeId, consequence);
         throw new RunStoppedException(
                 Outcome.BLOCKED,
                 List.of(
-                        "Node " + nodeId + " " + fate + ": its status has been unknown for "
+                        "Node " + nodeId + " " + consequence + ": its status has been unknown for "
                                 + Text.duration(context.settings().nodeTimeout()) + ".",
                         "Status of " + status.describe() + ".",
                         "Fix the lifecycle's access to it, then repeat the call, which starts it."));
     }
 
-    /** Makes an idempotent change to the stopped node. A host that was rebooted meanwhile may run Kafka without that change. */
+    /**
+     * Makes a change to the stopped node, and repeats it after an outage of the host, so the change must be idempotent. Ends the run if the
+     * node is running after the outage: a host that was rebooted may have started Kafka without the change.
+     */
     public void update(Runnable change) {
-        for (int attempt = 1; !succeeds(change, attempt); attempt++) {
+        for (int attempt = 1; !tryCall(change, attempt); attempt++) {
             if (status().isRunning()) {
                 context.tracker().failed(nodeId, "was started outside this run");
                 throw new RunStoppedException(
@@ -67,9 +81,11 @@ public record HostWait(RunContext context, int nodeId) {
         }
     }
 
+    /** Starts the node, and repeats the call after an outage of the host unless the node is running by then. */
     public void start() {
         Runnable start = () -> context.lifecycle().start(context.journal().fence(), nodeId);
-        for (int attempt = 1; !succeeds(start, attempt); attempt++) {
+        for (int attempt = 1; !tryCall(start, attempt); attempt++) {
+            // Wait for the host. The failed call may have reached it all the same.
             if (status("was left stopped, unless an unconfirmed start reached its host")
                     .isRunning()) {
                 return;
@@ -77,19 +93,20 @@ public record HostWait(RunContext context, int nodeId) {
         }
     }
 
-    private boolean succeeds(Runnable call, int attempt) {
+    /** Returns false if the call failed in an outage and may be repeated. Throws any other failure, and that of the last attempt. */
+    private boolean tryCall(Runnable call, int attempt) {
         try {
             call.run();
             return true;
         } catch (LifecycleException e) {
-            if (attempt == ATTEMPTS || !isOutage(e)) {
+            if (attempt == MAX_ATTEMPTS || !isOutage(e)) {
                 throw e;
             }
             return false;
         }
     }
 
-    private boolean isStartedByRun() {
+    private boolean runMustStartNode() {
         return context.lifecycle().swapOrder() == SwapOrder.STOP_INSTALL_START;
     }
 

@@ -35,18 +35,23 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A record to each partition of a topic of its own, with {@code acks=all}, and all of them read back. */
+/**
+ * The {@link Canary} of a run whose user has named a canary topic. Each check writes one record with {@code acks=all} to every partition,
+ * and expects to read it at the acknowledged offset. A new topic gets as many partitions as there are brokers. The topic is not deleted.
+ */
 public final class KafkaCanary implements Canary {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
     private final String topic;
     private final Map<String, Object> clientConfig;
-    private final Map<TopicPartition, Long> next = new HashMap<>();
+    /** For each partition, the offset from which the next check reads. */
+    private final Map<TopicPartition, Long> nextReadOffsets = new HashMap<>();
     private Optional<Producer<String, String>> producer = Optional.empty();
     private Optional<Consumer<String, String>> consumer = Optional.empty();
     private Optional<Admin> admin = Optional.empty();
     private int partitionCount;
+    /** The number of the current check, which is also the value of its records. */
     private int round;
 
     public KafkaCanary(String topic, Map<String, Object> clientConfig) {
@@ -54,17 +59,18 @@ public final class KafkaCanary implements Canary {
         this.clientConfig = Diagnoses.attachTo(clientConfig);
     }
 
-    /** While the controller changes, brokers in a migration speak of an unexpected error of the server (seen on 3.9.2). */
     @Override
     public List<String> createTopic() {
-        boolean unanswered = false;
+        boolean isUnanswered = false;
         try {
-            Admin client = admin.orElseGet(() -> ClientSettings.of(clientConfig).admin("canary", PATIENCE));
+            Admin client = admin.orElseGet(() -> ClientSettings.of(clientConfig).admin("canary", TIMEOUT));
             admin = Optional.of(client);
-            partitionCount = describeOrCreate(new AdminCalls(client, PATIENCE));
+            partitionCount = describeOrCreate(new AdminCalls(client, TIMEOUT));
             return List.of();
         } catch (KafkaException e) {
-            unanswered = AdminErrors.classify(e) == AdminErrors.Kind.OUTCOME_UNKNOWN;
+            isUnanswered = AdminErrors.classify(e) == AdminErrors.Kind.OUTCOME_UNKNOWN;
+            // These errors are temporary, so the caller polls again. That includes an unknown server error, which
+            // brokers in a migration return while the controller changes (observed on 3.9.2).
             if (AdminErrors.isTransient(e)
                     || AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE
                     || AdminErrors.isUnknownServerError(e)) {
@@ -72,19 +78,22 @@ public final class KafkaCanary implements Canary {
             }
             throw e;
         } finally {
-            // While ZooKeeper is down, each new client would hold more request handlers.
-            if (!unanswered) {
+            // Keep the client after an unanswered request. While ZooKeeper is down, such a request holds a request
+            // handler of the broker, and each new client would hold more.
+            if (!isUnanswered) {
                 closeAdmin();
             }
         }
     }
 
     private void closeAdmin() {
-        admin.ifPresent(one -> one.close(Duration.ZERO));
+        admin.ifPresent(client -> client.close(Duration.ZERO));
         admin = Optional.empty();
     }
 
-    /** Returns the partition count. Reads before it writes, so it can be repeated after any error. */
+    /**
+     * Creates the topic unless it exists, and returns its partition count. Reads before it writes, so it can be repeated after any error.
+     */
     public int describeOrCreate(AdminCalls calls) {
         Reply<Integer> existing = calls.topics()
                 .describe(List.of(topic), found -> found.partitions().size())
@@ -94,29 +103,31 @@ public final class KafkaCanary implements Canary {
                 .isEmpty()) {
             return existing.get();
         }
-        int brokers = calls.cluster().describe().get().nodes().size();
+        int brokerCount = calls.cluster().describe().get().nodes().size();
         AdminErrors.throwFirst(calls.topics()
-                .create(List.of(new NewTopic(topic, brokers, (short) Math.min(3, brokers))), WriteMode.APPLY));
-        return brokers;
+                .create(List.of(new NewTopic(topic, brokerCount, (short) Math.min(3, brokerCount))), WriteMode.APPLY));
+        return brokerCount;
     }
 
     @Override
     public void prepare() {
-        close(); // what an earlier attempt left
+        // Close the clients that an earlier attempt has left open.
+        close();
         ClientSettings settings = ClientSettings.of(clientConfig);
-        Map<String, Object> producing = settings.forProducerWithin(PATIENCE, Duration.ofSeconds(5));
-        producing.put("enable.idempotence", false); // needs a right of its own on old clusters; one record needs none
-        producer = Optional.of(KafkaClients.producer("canary", producing, new StringSerializer()));
-        Map<String, Object> consuming =
-                settings.forConsumer(PATIENCE.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, POLL);
-        consuming.put("auto.offset.reset", "latest");
-        Consumer<String, String> reader = KafkaClients.consumer("canary", consuming, new StringDeserializer());
+        Map<String, Object> producerConfig = settings.forProducerWithin(TIMEOUT, Duration.ofSeconds(5));
+        // Idempotence needs an ACL of its own on old clusters, and a single record per partition can do without it.
+        producerConfig.put("enable.idempotence", false);
+        producer = Optional.of(KafkaClients.producer("canary", producerConfig, new StringSerializer()));
+        Map<String, Object> consumerConfig =
+                settings.forConsumer(TIMEOUT.dividedBy(2), IsolationLevel.READ_UNCOMMITTED, POLL_TIMEOUT);
+        consumerConfig.put("auto.offset.reset", "latest");
+        Consumer<String, String> reader = KafkaClients.consumer("canary", consumerConfig, new StringDeserializer());
         consumer = Optional.of(reader);
         List<TopicPartition> partitions = IntStream.range(0, partitionCount)
                 .mapToObj(index -> new TopicPartition(topic, index))
                 .toList();
         reader.assign(partitions);
-        next.putAll(reader.endOffsets(partitions, PATIENCE));
+        nextReadOffsets.putAll(reader.endOffsets(partitions, TIMEOUT));
     }
 
     @Override
@@ -124,9 +135,9 @@ public final class KafkaCanary implements Canary {
         round++;
         String operation = "WRITE";
         try {
-            Map<TopicPartition, Long> written = write();
+            Map<TopicPartition, Long> writtenOffsets = writeToEachPartition();
             operation = "READ";
-            return read(written);
+            return readBack(writtenOffsets);
         } catch (KafkaException e) {
             return List.of(Reasons.from(
                     "The canary topic " + topic + " could not be written and read: " + AdminErrors.reason(e)
@@ -137,25 +148,26 @@ public final class KafkaCanary implements Canary {
         }
     }
 
-    private Map<TopicPartition, Long> write() {
+    /** Writes one record to each partition, and returns the acknowledged offsets. */
+    private Map<TopicPartition, Long> writeToEachPartition() {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        for (TopicPartition partition : next.keySet()) {
-            producer.ifPresent(to ->
-                    sent.add(to.send(new ProducerRecord<>(topic, partition.partition(), null, String.valueOf(round)))));
+        for (TopicPartition partition : nextReadOffsets.keySet()) {
+            producer.ifPresent(writer ->
+                    sent.add(writer.send(new ProducerRecord<>(topic, partition.partition(), null, String.valueOf(round)))));
         }
-        Map<TopicPartition, Long> written = new HashMap<>();
-        for (Future<RecordMetadata> one : sent) {
-            RecordMetadata where = get(one);
-            written.put(new TopicPartition(topic, where.partition()), where.offset());
+        Map<TopicPartition, Long> writtenOffsets = new HashMap<>();
+        for (Future<RecordMetadata> future : sent) {
+            RecordMetadata metadata = awaitAcknowledgement(future);
+            writtenOffsets.put(new TopicPartition(topic, metadata.partition()), metadata.offset());
         }
-        return written;
+        return writtenOffsets;
     }
 
-    private static RecordMetadata get(Future<RecordMetadata> future) {
+    private static RecordMetadata awaitAcknowledgement(Future<RecordMetadata> future) {
         try {
-            return future.get(PATIENCE.plusSeconds(10).toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(TIMEOUT.plusSeconds(10).toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e.getCause());
+            throw e.getCause() instanceof KafkaException kafkaError ? kafkaError : new KafkaException(e.getCause());
         } catch (TimeoutException e) {
             throw new KafkaException("timed out waiting for the acknowledgement", e);
         } catch (InterruptedException e) {
@@ -164,22 +176,25 @@ public final class KafkaCanary implements Canary {
         }
     }
 
-    private List<String> read(Map<TopicPartition, Long> written) {
+    /**
+     * Polls until each written record was read at its offset, or the time is up. Returns a sentence that names the missing ones, if any.
+     */
+    private List<String> readBack(Map<TopicPartition, Long> writtenOffsets) {
         Consumer<String, String> reader = consumer.orElseThrow();
-        next.forEach(reader::seek);
-        Map<TopicPartition, Long> seen = new HashMap<>();
-        for (int polls = 0; polls < PATIENCE.toMillis() / POLL.toMillis() && seen.size() < written.size(); polls++) {
-            for (ConsumerRecord<String, String> record : reader.poll(POLL)) {
+        nextReadOffsets.forEach(reader::seek);
+        Map<TopicPartition, Long> readOffsets = new HashMap<>();
+        for (int polls = 0; polls < TIMEOUT.toMillis() / POLL_TIMEOUT.toMillis() && readOffsets.size() < writtenOffsets.size(); polls++) {
+            for (ConsumerRecord<String, String> record : reader.poll(POLL_TIMEOUT)) {
                 TopicPartition partition = new TopicPartition(topic, record.partition());
                 if (String.valueOf(round).equals(record.value())
-                        && record.offset() == written.getOrDefault(partition, -1L)) {
-                    seen.put(partition, record.offset());
+                        && record.offset() == writtenOffsets.getOrDefault(partition, -1L)) {
+                    readOffsets.put(partition, record.offset());
                 }
             }
         }
-        written.forEach((partition, offset) -> next.put(partition, offset + 1));
-        List<String> lost = written.entrySet().stream()
-                .filter(entry -> !seen.containsKey(entry.getKey()))
+        writtenOffsets.forEach((partition, offset) -> nextReadOffsets.put(partition, offset + 1));
+        List<String> lost = writtenOffsets.entrySet().stream()
+                .filter(entry -> !readOffsets.containsKey(entry.getKey()))
                 .map(entry -> entry.getKey() + " offset " + entry.getValue())
                 .sorted()
                 .collect(Collectors.toList());
@@ -192,9 +207,9 @@ public final class KafkaCanary implements Canary {
     public void close() {
         closeAdmin();
         try {
-            producer.ifPresent(one -> one.close(Duration.ofSeconds(5)));
+            producer.ifPresent(client -> client.close(Duration.ofSeconds(5)));
         } finally {
-            consumer.ifPresent(one -> Consumers.close(one, Duration.ofSeconds(5)));
+            consumer.ifPresent(client -> Consumers.close(client, Duration.ofSeconds(5)));
         }
     }
 }

@@ -17,11 +17,19 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** What a TLS listener shows in a handshake. Any authority is accepted, so no credentials or data are sent. */
+/**
+ * The certificate that a TLS listener presents in a handshake. A roll reads it from the controllers, to find a certificate that other nodes
+ * would reject at the next election. The handshake accepts any authority, so it sends no credentials and no data.
+ *
+ * @param authority identifies the issuer, by its name and its key identifier
+ * @param expires the end of the certificate's validity
+ * @param namesHost whether the certificate is valid for the host name that was connected to
+ */
 public record ListenerCertificate(String authority, Instant expires, boolean namesHost) {
     private static final int TIMEOUT_MS = 2000;
     private static final String AUTHORITY_KEY_ID = "2.5.29.35";
 
+    /** Empty if the listener cannot be reached, or presents no certificate. */
     static Optional<ListenerCertificate> read(Endpoint endpoint) {
         Recorder recorder = new Recorder();
         try (Socket connection = recorder.connection) {
@@ -39,26 +47,29 @@ public record ListenerCertificate(String authority, Instant expires, boolean nam
             }
             return recorder.result(true);
         } catch (IOException | GeneralSecurityException e) {
-            // A rejected algorithm has a further cause, and a wrong name has none.
+            // The handshake is expected to fail, because the recorder closes the connection. Only a
+            // CertificateException without a cause means a wrong host name; one for a rejected algorithm has a further
+            // cause.
             return recorder.result(
                     !(e.getCause() instanceof CertificateException rejected && rejected.getCause() == null));
         }
     }
 
+    /** Accepts any server, keeps its certificate, and then cuts the handshake short. */
     private static final class Recorder implements X509TrustManager {
         private final Socket connection = new Socket();
-        private Optional<X509Certificate> shown = Optional.empty();
+        private Optional<X509Certificate> presented = Optional.empty();
 
         Optional<ListenerCertificate> result(boolean namesHost) {
-            return shown.map(own -> new ListenerCertificate(
-                    own.getIssuerX500Principal() + Arrays.toString(own.getExtensionValue(AUTHORITY_KEY_ID)),
-                    own.getNotAfter().toInstant(),
+            return presented.map(certificate -> new ListenerCertificate(
+                    certificate.getIssuerX500Principal() + Arrays.toString(certificate.getExtensionValue(AUTHORITY_KEY_ID)),
+                    certificate.getNotAfter().toInstant(),
                     namesHost));
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            shown = Optional.of(chain[0]);
+            presented = Optional.of(chain[0]);
             try {
                 // With mutual TLS, the node would log the rest of the handshake as a failed authentication.
                 connection.close();

@@ -9,9 +9,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** A thread for each node of a wave: a controlled shutdown takes seconds, and they can share them. */
+/**
+ * Stops, updates and starts the nodes of a wave at the same time, each in a thread of its own. A controlled shutdown takes seconds, which
+ * would otherwise add up. This is the coordinator's default runner. A wave of one node uses the calling thread.
+ */
 public final class ParallelRunner implements RunSettings.TaskRunner {
-    /** How the names of all threads of a run begin. */
+    /** The start of the name of every thread of a run, by which a call from one of the run's own threads is recognized. */
     public static final String THREAD_PREFIX = "quorate-upgrade-";
 
     @Override
@@ -28,26 +31,29 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
         try {
             List<Future<?>> running = new ArrayList<>();
             tasks.forEach(task -> running.add(threads.submit(task)));
-            await(running);
+            awaitAll(running);
         } finally {
             threads.shutdownNow();
         }
     }
 
-    /** Waits for all of them, also when one failed: nothing is done behind the run's back. */
-    private static void await(List<Future<?>> running) {
-        RuntimeException first = null;
-        for (Future<?> one : running) {
+    /**
+     * Waits for every task, even after one has failed, so that no node is still being changed when the run reacts to the failure. Then
+     * throws the first exception. Only an {@code Error} or an interrupt ends the wait early.
+     */
+    private static void awaitAll(List<Future<?>> running) {
+        RuntimeException firstFailure = null;
+        for (Future<?> future : running) {
             try {
-                one.get();
+                future.get();
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof Error error) {
                     throw error;
                 }
-                RuntimeException cause = e.getCause() instanceof RuntimeException found
-                        ? found
+                RuntimeException cause = e.getCause() instanceof RuntimeException unchecked
+                        ? unchecked
                         : new IllegalStateException("A node restart failed with an unexpected error", e.getCause());
-                first = first == null ? cause : first;
+                firstFailure = firstFailure == null ? cause : firstFailure;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new RunStoppedException(
@@ -56,8 +62,8 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
                                 + " start the same plan again as soon as possible.");
             }
         }
-        if (first != null) {
-            throw first;
+        if (firstFailure != null) {
+            throw firstFailure;
         }
     }
 }

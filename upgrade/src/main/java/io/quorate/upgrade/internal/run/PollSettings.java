@@ -4,16 +4,19 @@ package io.quorate.upgrade.internal.run;
 import java.time.Duration;
 
 /**
- * How often a run polls the cluster.
+ * How often a run polls the cluster while it waits, for example for the gate to open or for a node to rejoin.
  *
  * @param shortest the pause between two polls while all is well
  * @param longest the pause in a long wait, and once the cluster has shown trouble
- * @param agreeing how many polls in a row must agree, because each broker learns of a change in its own time
+ * @param agreeing how many polls in a row must agree, because brokers learn of a change at different times
  */
 public record PollSettings(Duration shortest, Duration longest, int agreeing) {
     public static final PollSettings DEFAULT = new PollSettings(Duration.ofMillis(100), Duration.ofSeconds(2), 3);
 
-    /** A twentieth of the time waited so far: a long wait takes few polls, and still ends at most 5 % late. */
+    /**
+     * The pause before the next poll: a twentieth of the time waited so far, but between the shortest and the longest pause. A long wait
+     * thus takes few polls, and still ends at most 5 % late.
+     */
     public Duration pauseAfter(Duration waited) {
         Duration share = waited.dividedBy(20);
         return share.compareTo(shortest) < 0 ? shortest : share.compareTo(longest) > 0 ? longest : share;

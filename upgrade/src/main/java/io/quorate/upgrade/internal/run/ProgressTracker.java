@@ -22,7 +22,14 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds the progress of a run and notifies the listener. Every text passes through here, and loses its secrets. Thread-safe. */
+/**
+ * Holds the progress of one call for the operator: its phase, the stage of each node, what it waits for, and its warnings and timings. The
+ * steps of a run report here as they go, and the tracker passes each event to the user's listener. Nothing here survives the process; that
+ * is the task of {@link RunJournal}.
+ *
+ * <p>The plan's secrets are removed from every text, because errors and log lines may quote them. A listener that throws does not end the
+ * run. Thread-safe.
+ */
 public final class ProgressTracker {
     private static final Logger LOGGER = LoggerFactory.getLogger(ProgressTracker.class);
 
@@ -42,70 +49,74 @@ public final class ProgressTracker {
         this.listener = listener;
     }
 
-    public synchronized void phase(RunPhase next, String text) {
+    public synchronized void phase(RunPhase nextPhase, String text) {
         String detail = redact(text);
-        phase = next;
-        UpgradeEvent event = new UpgradeEvent.PhaseEntered(time.now(), next, detail);
+        phase = nextPhase;
+        UpgradeEvent event = new UpgradeEvent.PhaseEntered(time.now(), nextPhase, detail);
         LOGGER.info("Upgrade entered phase {}", event.describe());
-        tell(event);
+        notifyListener(event);
     }
 
-    /** A pass over the nodes begins. */
-    public synchronized void begin(Collection<Integer> all, Set<Integer> done) {
+    /** Begins a roll: replaces the listed nodes, and shows each as waiting unless it is done already. */
+    public synchronized void begin(Collection<Integer> nodeIds, Set<Integer> doneNodeIds) {
         nodes.clear();
-        for (int node : all) {
+        for (int node : nodeIds) {
             NodeState waiting = NodeState.waiting(node, time.now());
-            nodes.put(node, done.contains(node) ? waiting.to(NodeStage.DONE, time.now(), "") : waiting);
+            nodes.put(node, doneNodeIds.contains(node) ? waiting.to(NodeStage.DONE, time.now(), "") : waiting);
         }
     }
 
+    /** Moves a node of the current roll to a stage, or only updates its detail. Notifies the listener if anything has changed. */
     public synchronized void node(int nodeId, NodeStage stage, String text) {
         String detail = redact(text);
         NodeState before = Objects.requireNonNull(nodes.get(nodeId), "node");
         NodeState after = before.stage() == stage ? before.saying(detail) : before.to(stage, time.now(), detail);
         if (!after.equals(before)) {
             nodes.put(nodeId, after);
-            tell(new UpgradeEvent.NodeChanged(time.now(), after));
+            notifyListener(new UpgradeEvent.NodeChanged(time.now(), after));
         }
     }
 
-    /** A node can fail in any stage. */
+    /** Marks a node as failed. Unlike {@link #node}, this is allowed in any stage, and for a node outside the current roll. */
     public synchronized void failed(int nodeId, String text) {
         NodeState failed = new NodeState(nodeId, NodeStage.FAILED, time.now(), redact(text));
         nodes.put(nodeId, failed);
-        tell(new UpgradeEvent.NodeChanged(time.now(), failed));
+        notifyListener(new UpgradeEvent.NodeChanged(time.now(), failed));
     }
 
     public String redact(String text) {
         return secrets.redact(text);
     }
 
-    public synchronized void control(RunControl now, String text) {
-        String why = redact(text);
-        boolean news = !why.equals(waitingFor) || control != now;
-        control = now;
-        waitingFor = why;
-        if (news && !why.isEmpty()) {
-            tell(new UpgradeEvent.Holding(time.now(), why));
+    /** Sets whether the run is running, paused or waiting, and for what. Notifies the listener of a change, unless the reason is empty. */
+    public synchronized void control(RunControl newControl, String text) {
+        String reason = redact(text);
+        boolean hasChanged = !reason.equals(waitingFor) || control != newControl;
+        control = newControl;
+        waitingFor = reason;
+        if (hasChanged && !reason.isEmpty()) {
+            notifyListener(new UpgradeEvent.Holding(time.now(), reason));
         }
     }
 
+    /** Adds a warning to the result, logs it and notifies the listener. A repeated warning is ignored. */
     public synchronized void warn(String text) {
-        String what = redact(text);
-        if (warnings.add(what)) {
-            LOGGER.warn("Upgrade warning: {}", what);
-            tell(new UpgradeEvent.Warned(time.now(), what));
+        String message = redact(text);
+        if (warnings.add(message)) {
+            LOGGER.warn("Upgrade warning: {}", message);
+            notifyListener(new UpgradeEvent.Warned(time.now(), message));
         }
     }
 
-    public synchronized void note(String what) {
-        tell(new UpgradeEvent.Noted(time.now(), redact(what)));
+    /** Sends a message to the listener only. */
+    public synchronized void note(String message) {
+        notifyListener(new UpgradeEvent.Noted(time.now(), redact(message)));
     }
 
-    /** A note that is also logged, for programs without a listener. */
-    public synchronized void report(String what) {
-        LOGGER.info("Upgrade progress: {}", redact(what));
-        note(what);
+    /** Like {@link #note}, but also logs the message, for programs without a listener. */
+    public synchronized void report(String message) {
+        LOGGER.info("Upgrade progress: {}", redact(message));
+        note(message);
     }
 
     public synchronized void timing(NodeTiming timing) {
@@ -125,7 +136,7 @@ public final class ProgressTracker {
         return List.copyOf(timings);
     }
 
-    private void tell(UpgradeEvent event) {
+    private void notifyListener(UpgradeEvent event) {
         try {
             listener.onEvent(event);
         } catch (RuntimeException e) {

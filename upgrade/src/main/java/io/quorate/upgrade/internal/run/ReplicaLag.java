@@ -13,33 +13,41 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.TopicPartition;
 
-/** Compares log sizes. The lag that a follower reports is useless here: Kafka computes it from the follower's own high watermark. */
+/**
+ * Measures how far a broker's out-of-sync replicas are behind their leaders, by comparing the sizes of their logs. While a run waits for a
+ * restarted broker, this shows whether it is still catching up. The lag that a follower reports is useless for that, because Kafka computes
+ * it from the follower's own high watermark.
+ */
 record ReplicaLag(AdminCalls calls) {
+    /** The sum over all its out-of-sync replicas that have a leader; empty if the log dirs of any broker involved cannot be read. */
     OptionalLong bytesBehind(int brokerId, ClusterState state) {
-        Map<TopicPartition, Integer> leaders = new HashMap<>();
+        Map<TopicPartition, Integer> leadersOfLaggingReplicas = new HashMap<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
                 if (topic.leader(index) >= 0
                         && !topic.isInSync(index, brokerId)
                         && topic.partition(index).replicas().contains(brokerId)) {
-                    leaders.put(topic.topicPartition(index), topic.leader(index));
+                    leadersOfLaggingReplicas.put(topic.topicPartition(index), topic.leader(index));
                 }
             }
         }
-        Set<Integer> asked = new HashSet<>(leaders.values());
-        asked.add(brokerId);
+        Set<Integer> brokersToAsk = new HashSet<>(leadersOfLaggingReplicas.values());
+        brokersToAsk.add(brokerId);
         Observed<Map<Integer, Map<TopicPartition, Long>>> read =
-                calls.replicas().logDirs(asked, ReplicaLag::sizes).observed(id -> "log dirs of broker " + id);
+                calls.replicas().logDirs(brokersToAsk, ReplicaLag::sizes).observed(id -> "log dirs of broker " + id);
         if (!read.isComplete()) {
             return OptionalLong.empty();
         }
-        Map<Integer, Map<TopicPartition, Long>> sizes = read.orElse(Map.of());
-        return OptionalLong.of(leaders.entrySet().stream()
-                .mapToLong(led -> sizes.getOrDefault(led.getValue(), Map.of()).getOrDefault(led.getKey(), 0L)
-                        - sizes.getOrDefault(brokerId, Map.of()).getOrDefault(led.getKey(), 0L))
+        Map<Integer, Map<TopicPartition, Long>> sizesByBroker = read.orElse(Map.of());
+        return OptionalLong.of(leadersOfLaggingReplicas.entrySet().stream()
+                .mapToLong(partitionAndLeader -> sizesByBroker.getOrDefault(partitionAndLeader.getValue(), Map.of()).getOrDefault(partitionAndLeader.getKey(), 0L)
+                        - sizesByBroker.getOrDefault(brokerId, Map.of()).getOrDefault(partitionAndLeader.getKey(), 0L))
                 .sum());
     }
 
+    /**
+     * The size of each log on one broker. A replica that is being moved between log dirs is listed twice, and counts with the larger size.
+     */
     static Map<TopicPartition, Long> sizes(Map<String, LogDirDescription> dirs) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
         dirs.values().forEach(dir -> dir.replicaInfos()

@@ -13,7 +13,13 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Reads that a run cannot continue without. A transient failure is waited out; a denied or unsupported call ends the run at once. */
+/**
+ * Makes the reads that a run cannot continue without, such as the baseline or a feature level. An incomplete read is repeated until the
+ * gate timeout, so that one lost response neither ends the run nor lets it decide on partial data. A denied or unsupported read ends the
+ * run as {@code BLOCKED} at once, because repeating it cannot help.
+ *
+ * <p>The run may pause or abort while it waits here, so do not wait between the stop and the start of a node. {@link #attempt} never waits.
+ */
 public final class RequiredReads {
     private final RunContext context;
 
@@ -21,15 +27,15 @@ public final class RequiredReads {
         this.context = context;
     }
 
-    /** A state in which the given sections are complete. */
-    public ClusterState state(String what, Function<ClusterState, List<Observed<?>>> sections) {
-        return read(what, () -> {
+    /** Reads the cluster until the given sections of its state are complete. Ends the run if it is not the cluster of the plan. */
+    public ClusterState state(String description, Function<ClusterState, List<Observed<?>>> requiredSections) {
+        return read(description, () -> {
             ClusterState state = context.gateway().observe();
             ClusterIdCheck.haltIfOther(context.plan(), state);
             // A topic that was deleted after it was listed does not matter.
             return Observed.of(
                     state,
-                    sections.apply(state).stream()
+                    requiredSections.apply(state).stream()
                             .flatMap(section -> section.gaps().stream())
                             .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
                             .toList());
@@ -43,7 +49,7 @@ public final class RequiredReads {
                 .orElseThrow();
     }
 
-    /** Kafka omits a feature whose level is 0. */
+    /** The finalized level of a feature; 0 if it is not listed, because Kafka omits a feature whose level is 0. */
     public int level(String feature) {
         return state("the finalized level of " + feature, state -> List.of(state.features()))
                 .features()
@@ -53,41 +59,43 @@ public final class RequiredReads {
                 .orElse(0);
     }
 
-    public <T> T read(String what, Supplier<Observed<T>> call) {
+    /** Repeats a read until it has no gap, and returns its value. The description names the data in messages. */
+    public <T> T read(String description, Supplier<Observed<T>> call) {
         Observed<T> last = context.poller()
                 .timeout(context.settings().gateTimeout())
                 .until(
-                        what,
-                        () -> poll(what, call),
-                        seen -> seen.isComplete()
-                                || seen.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED))
+                        description,
+                        () -> pollOnce(description, call),
+                        observed -> observed.isComplete()
+                                || observed.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED))
                 .last();
         if (!last.isComplete()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     Reasons.from(
-                            "Could not read " + what + ": " + last.gaps().get(0).describe()
+                            "Could not read " + description + ": " + last.gaps().get(0).describe()
                                     + ". Fix that, then repeat the call to continue.",
                             last.gaps().get(0).cause()));
         }
         return last.value().orElseThrow();
     }
 
-    private <T> Observed<T> poll(String what, Supplier<Observed<T>> call) {
-        Observed<T> seen = attempt(call);
-        RunStoppedException.ifDenied(seen.gaps());
-        if (!seen.isComplete()) {
+    /** Reads once. An incomplete read is a safe point, and is shown as what the run waits for; a complete one clears that again. */
+    private <T> Observed<T> pollOnce(String description, Supplier<Observed<T>> call) {
+        Observed<T> observed = attempt(call);
+        RunStoppedException.ifDenied(observed.gaps());
+        if (!observed.isComplete()) {
             context.signals().safePoint(context.tracker());
             context.tracker()
                     .control(
-                            RunControl.AT_GATE, what + ": " + seen.gaps().get(0).describe());
+                            RunControl.AT_GATE, description + ": " + observed.gaps().get(0).describe());
         } else if (context.tracker().progress().control() == RunControl.AT_GATE) {
             context.tracker().control(RunControl.RUNNING, "");
         }
-        return seen;
+        return observed;
     }
 
-    /** Turns the failure of a whole read into a gap. */
+    /** Reads once, and returns a gap instead of throwing if the cluster cannot be observed at all. */
     public static <T> Observed<T> attempt(Supplier<Observed<T>> call) {
         try {
             return call.get();

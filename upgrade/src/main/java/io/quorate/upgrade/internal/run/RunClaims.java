@@ -13,47 +13,56 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The claims of a run. It holds one only while it works on a node or a feature level, not while it waits, so that another tool can repair
- * what it is waiting for.
+ * Takes the claims by which a run and other tools keep out of each other's way. Without them, two tools could each find it safe to stop a
+ * different broker at the same time.
+ *
+ * <p>The run holds a claim only while it works on nodes, from before their stop to their last check, or changes a feature level. It holds
+ * none while it waits at the gate, so that another tool can repair what it is waiting for.
  */
 public record RunClaims(RunContext context) {
-    /** Announces work that nothing may hold up, such as starting a node that the run has left down. */
+    /** Does work that no other claim may hold up, such as starting a node that the run has left down. The claim only announces the work. */
     public void recover(Set<Integer> nodes, Runnable work) {
-        HeldClaim claim = take(Claims.Work.RECOVER, nodes);
+        HeldClaim claim = takeClaim(Claims.Work.RECOVER, nodes);
         try (claim) {
             work.run();
         }
     }
 
-    /** Empty after a wait for another tool, because what was decided before it may no longer hold. */
+    /**
+     * Claims the nodes of a wave before their stop. If that fails at first, waits until it would succeed and returns empty, without a
+     * claim: the gate's decision is out of date by then, so the caller must decide again.
+     */
     public Optional<HeldClaim> toRestart(Set<Integer> nodes) {
-        return withoutWait(() -> {
+        return takeNowOrWaitUntilFree(() -> {
             try {
-                return take(Claims.Work.STOP, nodes);
+                return takeClaim(Claims.Work.STOP, nodes);
             } catch (ClaimException e) {
+                // A claim to stop conflicts with claims on any node. Nodes that are down already only need a claim to
+                // start, which conflicts only with claims on the same nodes.
                 if (nodes.stream().allMatch(node -> context.status(node).isStopped())) {
-                    return take(Claims.Work.START, nodes);
+                    return takeClaim(Claims.Work.START, nodes);
                 }
                 throw e;
             }
         });
     }
 
-    private Optional<HeldClaim> withoutWait(Supplier<HeldClaim> attempt) {
+    /** Returns the claim if the first attempt gets it. Otherwise waits until it can be taken, releases it again, and returns empty. */
+    private Optional<HeldClaim> takeNowOrWaitUntilFree(Supplier<HeldClaim> attempt) {
         try {
             return Optional.of(attempt.get());
         } catch (ClaimException e) {
-            await(attempt).close();
+            awaitClaim(attempt).close();
             return Optional.empty();
         }
     }
 
-    /** Makes a change to the whole cluster. After a wait for another tool, the checks are repeated. */
+    /** Runs the checks, claims the whole cluster, and makes the change. After each wait for the claim, the checks are repeated. */
     public void onCluster(Runnable checks, Runnable change) {
         Optional<HeldClaim> claimed = Optional.empty();
         while (claimed.isEmpty()) {
             checks.run();
-            claimed = withoutWait(() -> take(Claims.Work.CHANGE, Set.of()));
+            claimed = takeNowOrWaitUntilFree(() -> takeClaim(Claims.Work.CHANGE, Set.of()));
         }
         try (HeldClaim claim = claimed.get()) {
             require(claim);
@@ -61,28 +70,30 @@ public record RunClaims(RunContext context) {
         }
     }
 
-    /** Never between the stop and the start of a node. */
+    /** Ends the run if the claim was lost. Never call it between the stop and the start of a node, which would stay down. */
     public static void require(HeldClaim claim) {
         try {
             claim.requireHeld();
         } catch (ClaimException e) {
-            throw blocked(e);
+            throw blockedBy(e);
         }
     }
 
-    private HeldClaim await(Supplier<HeldClaim> attempt) {
+    /** Repeats the attempt until it gets the claim. Ends the run after the gate timeout, or at once if waiting cannot help. */
+    private HeldClaim awaitClaim(Supplier<HeldClaim> attempt) {
         List<HeldClaim> taken = new ArrayList<>();
         context.await("a claim", context.settings().gateTimeout(), () -> {
             try {
                 taken.add(attempt.get());
                 return List.of();
             } catch (ClaimException e) {
-                boolean mayPass = !e.rivals().isEmpty()
+                // Another holder may finish, and a failed read of the claims may be transient.
+                boolean isWorthWaiting = !e.rivals().isEmpty()
                         || e.gap()
                                 .filter(gap -> gap.kind() != Gap.Kind.DENIED && gap.kind() != Gap.Kind.UNSUPPORTED)
                                 .isPresent();
-                if (!mayPass) {
-                    throw blocked(e);
+                if (!isWorthWaiting) {
+                    throw blockedBy(e);
                 }
                 return List.of(String.valueOf(e.getMessage()).replaceFirst("\\.$", ""));
             }
@@ -90,17 +101,17 @@ public record RunClaims(RunContext context) {
         return taken.get(0);
     }
 
-    private HeldClaim take(Claims.Work work, Set<Integer> nodes) {
-        String what = context.plan()
+    private HeldClaim takeClaim(Claims.Work work, Set<Integer> nodes) {
+        String purpose = context.plan()
                 .request()
                 .target()
                 .map(release -> "upgrade to " + release)
                 .orElse("rolling restart");
         return context.gateway()
-                .claim(work, nodes, what + ", run " + context.journal().runId());
+                .claim(work, nodes, purpose + ", run " + context.journal().runId());
     }
 
-    private static RunStoppedException blocked(ClaimException e) {
+    private static RunStoppedException blockedBy(ClaimException e) {
         return new RunStoppedException(
                 Outcome.BLOCKED, List.of(String.valueOf(e.getMessage()), "Repeat the call to continue."));
     }

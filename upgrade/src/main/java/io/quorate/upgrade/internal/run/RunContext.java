@@ -22,7 +22,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Everything that the parts of a run share. */
+/**
+ * The objects that all steps of a run share, and the reads and waits that many of them need. The launcher creates one for each call (start,
+ * finalize or roll back), and nearly every class of a run receives it.
+ *
+ * @param plan the plan that is being run
+ * @param gateway reads and changes the cluster through Kafka's protocol
+ * @param lifecycle stops, updates and starts nodes on their hosts
+ * @param update what a roll changes on each node
+ * @param journal the durable state of the run
+ * @param settings the timeouts and intervals
+ * @param signals the operator's requests to pause, abort, detach or approve
+ * @param tracker receives progress and warnings
+ */
 public record RunContext(
         UpgradePlan plan,
         ClusterGateway gateway,
@@ -32,10 +44,10 @@ public record RunContext(
         RunSettings settings,
         RunSignals signals,
         ProgressTracker tracker) {
-    private static final int SHOWN = 10;
-    private static final int READ_ATTEMPTS = 3;
+    private static final int MAX_REASONS_SHOWN = 10;
+    private static final int NEXT_START_READ_ATTEMPTS = 3;
 
-    /** The same run with other nodes or another kind of update, as each step of a migration needs. */
+    /** The same run with other nodes or another kind of update, for a step of a migration or after brokers were added or removed. */
     public RunContext with(UpgradePlan otherPlan, ClusterGateway otherGateway, NodeUpdate otherUpdate) {
         return new RunContext(otherPlan, otherGateway, lifecycle, otherUpdate, journal, settings, signals, tracker);
     }
@@ -49,7 +61,7 @@ public record RunContext(
         return PlanKeys.isPlainRestart(journal.begun(PlanKeys.PLAN));
     }
 
-    /** The end of a remedy: the calls that lead on from a blocked run. */
+    /** The end of a sentence that tells the operator how to go on from a blocked run. It offers a rollback only if there is one. */
     public String nextCalls() {
         return isPlainRestart() ? "repeat the call." : "repeat the call, or call rollBack(plan).";
     }
@@ -61,7 +73,9 @@ public record RunContext(
                 .toList();
     }
 
-    /** Unknown for a node that the lifecycle does not have, such as a broker that was added or removed during the run. */
+    /**
+     * The state of a node's process. It is unknown if the lifecycle does not have the node, such as a broker that was added during the run.
+     */
     public NodeStatus status(int nodeId) {
         return status(lifecycle, nodeId);
     }
@@ -71,7 +85,7 @@ public record RunContext(
                 .orElseGet(() -> NodeStatus.unknown(nodeId, "the lifecycle does not know this node"));
     }
 
-    /** The result of a lifecycle's read; empty if the lifecycle does not have the node. */
+    /** The result of a lifecycle's read; empty if the lifecycle does not have the node, which it reports as an illegal argument. */
     public static <T> Optional<T> ifKnown(Supplier<T> read) {
         try {
             return Optional.of(read.get());
@@ -80,7 +94,10 @@ public record RunContext(
         }
     }
 
-    /** What a node would start with; empty if unknown. A lasting failure, such as a missing line in sudoers, only warns. */
+    /**
+     * Reads from a node's host what it would start with now; empty if that is unknown. A failed read is repeated. If it keeps failing, for
+     * example because of a missing line in sudoers, the run goes on with one warning for the node.
+     */
     public Optional<NextStart> nextStart(int node) {
         return nextStart(node, PendingEdits.KEYS);
     }
@@ -88,16 +105,17 @@ public record RunContext(
     public Optional<NextStart> nextStart(int node, Set<String> keys) {
         Observed<NextStart> next = signals.poller(
                         (polls, elapsed) -> settings.polling().longest())
-                .maxPolls(READ_ATTEMPTS)
+                .maxPolls(NEXT_START_READ_ATTEMPTS)
                 .until("the next start of a node", () -> lifecycle.nextStart(node, keys), read -> !hasFailed(read))
                 .last();
-        String warning = "Not verified what node " + node + " starts with: could not read ";
-        if (hasFailed(next) && tracker.warnings().stream().noneMatch(earlier -> earlier.startsWith(warning))) {
-            tracker.warn(warning + next.gaps().get(0).describe() + ".");
+        String warningPrefix = "Not verified what node " + node + " starts with: could not read ";
+        if (hasFailed(next) && tracker.warnings().stream().noneMatch(earlier -> earlier.startsWith(warningPrefix))) {
+            tracker.warn(warningPrefix + next.gaps().get(0).describe() + ".");
         }
         return next.value();
     }
 
+    /** A lifecycle that does not support the read has not failed: repeating it is useless, and there is nothing to warn of. */
     private static boolean hasFailed(Observed<?> read) {
         return read.value().isEmpty() && read.gaps().stream().anyMatch(gap -> gap.kind() != Gap.Kind.UNSUPPORTED);
     }
@@ -107,37 +125,50 @@ public record RunContext(
         return signals.poller((polls, elapsed) -> settings.polling().pauseAfter(elapsed));
     }
 
-    /** Polls until nothing is missing, or ends the run. Only for waits in which every node is up: they can be paused and aborted. */
-    public void await(String what, Duration timeout, Supplier<List<String>> check) {
+    /**
+     * Polls until the check reports nothing missing, and ends the run as {@code BLOCKED} after the timeout. A failed read of the cluster
+     * counts as something missing, unless it was denied, which ends the run at once.
+     *
+     * <p>The run may pause or abort before each poll, so never wait with this method between the stop and the start of a node.
+     *
+     * @param description what the run waits for, as messages show it
+     * @param timeout how long to wait
+     * @param check returns a description of each thing that is still missing
+     */
+    public void await(String description, Duration timeout, Supplier<List<String>> check) {
         List<String> missing = poller().timeout(timeout)
-                .until(what, () -> poll(what, check), List::isEmpty)
+                .until(description, () -> pollOnce(description, check), List::isEmpty)
                 .last();
         if (!missing.isEmpty()) {
             List<String> reasons = new ArrayList<>();
-            reasons.add("Timed out after " + Text.duration(timeout) + " waiting for " + what + ".");
-            missing.stream().limit(SHOWN).forEach(reason -> reasons.add(reason + "."));
+            reasons.add("Timed out after " + Text.duration(timeout) + " waiting for " + description + ".");
+            missing.stream().limit(MAX_REASONS_SHOWN).forEach(reason -> reasons.add(reason + "."));
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
         tracker.control(RunControl.RUNNING, "");
     }
 
-    private List<String> poll(String what, Supplier<List<String>> check) {
+    private List<String> pollOnce(String description, Supplier<List<String>> check) {
         signals.safePoint(tracker);
         List<String> missing;
         try {
-            missing = outlastingFailedLogin(check);
+            missing = checkWaitingOutFailedLogin(check);
         } catch (ClusterObservationException e) {
             RunStoppedException.ifDenied(List.of(e.gap()));
             missing = List.of(e.gap().describe());
         }
         if (!missing.isEmpty()) {
-            tracker.control(RunControl.AT_GATE, what + ": " + missing.get(0));
+            tracker.control(RunControl.AT_GATE, description + ": " + missing.get(0));
         }
         return missing;
     }
 
-    /** A migration also polls with other clients than the gateway's. Their first login at the controllers is not waited for. */
-    private List<String> outlastingFailedLogin(Supplier<List<String>> check) {
+    /**
+     * Runs the check, and waits out a failed login that makes it end the run. The gateway does that for its own calls, but a migration also
+     * polls with other clients. The run waits only if a broker refuses a new login too, so it does not wait for credentials that only the
+     * controllers refuse.
+     */
+    private List<String> checkWaitingOutFailedLogin(Supplier<List<String>> check) {
         try {
             return check.get();
         } catch (RunStoppedException e) {

@@ -23,128 +23,232 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the latest run on a cluster, folded from the records of its journal. The names of modes and actions are stored. Thread-safe.
+ * The state of the latest run on a cluster, and the only way to add to its journal. Each call (start, finalize or roll back) replays the
+ * stored records into a new instance. Every later record is first appended to the journal and then applied in the same way, so a call that
+ * resumes after a crash has the same state. Without that, it would not know which node was left down, or what to undo.
+ *
+ * <p>Most records concern an {@link Action} and its <i>subject</i>: a text that names what the action applies to, stored as the value
+ * {@code of}. The <i>intent</i> is written before the action, and the <i>result</i> after it. An intent without a result means that the
+ * action may or may not have happened. Some actions only store data in their intent, and never get a result.
+ *
+ * <p>For example, the restart of node 2 in the roll that installs a release has the subject {@code BINARIES/2}. On plain hosts it writes
+ * the intent and the result of {@code STOP}, then of {@code SWAP}, then of {@code START}, and after all checks the result of {@code TURN}.
+ * From the intent of {@code STOP} until that last record, the node is <i>interrupted</i>.
+ *
+ * <p>Journals store the names of modes and actions, so those must not change. Thread-safe.
  */
 public final class RunJournal {
-    /** What a run is for, in the order in which it can turn from one to the next. */
+    /** What the latest call of a run is doing. */
     public enum Mode {
+        /** The call {@code start}: makes the part of the change that can be rolled back. */
         ROLL,
+        /** Completes an upgrade or a migration with the steps that come after its reversible part. */
         FINALIZE,
+        /** The operator's {@code rollBack}: undoes the whole run. */
         ROLL_BACK
     }
 
-    /** What is done to a node, or to the cluster. */
+    /** What an intent or a result is about. A subject that is described as "a restart" is a {@link RunJournal#restartKey}. */
     public enum Action {
+        /**
+         * Recording the state of the cluster before the run, with which later checks compare it. It has an empty subject and no intent. The
+         * result proves that all chunks of the baseline were written; without it, the baseline is read again.
+         */
         BASELINE,
+        /**
+         * Stopping a node. The subject is a restart. The intent precedes the last poll of the gate and the stop, so the node may never have
+         * been stopped. It holds the {@code startId} of the process to stop, by which a resumed run tells the old process from a new one,
+         * and it makes the node interrupted. The result proves that the old process has exited.
+         */
         STOP,
+        /**
+         * Updating a node: applying the roll's {@link NodeUpdate}, that is, its release and settings. The subject is a restart. After the
+         * intent, the node may have all, a part or nothing of the update. The result proves that the update was applied in full, but not
+         * that a process has loaded it.
+         */
         SWAP,
+        /**
+         * Starting a node. The subject is a restart. The intent precedes the lifecycle's start. The result proves only that the node was
+         * started, not that it works or has rejoined the cluster: see {@link #TURN}.
+         */
         START,
+        /**
+         * Reverting a node: restarting it with its previous release and settings. The subject is the restart that is being undone. The
+         * intent precedes the revert, and cancels the {@link #TURN} result of that restart. There is no result: the revert is journaled as
+         * an ordinary restart of the undo roll.
+         */
         BACK_OUT,
+        /**
+         * A node's whole turn in a roll, from its stop to its last check. The subject is a restart. The result proves that the restart is
+         * complete: the node has rejoined the cluster and passed its checks, and is no longer interrupted. Only a migration writes an
+         * intent, to cancel an earlier result and so have the node restarted again.
+         */
         TURN,
+        /**
+         * Raising a feature level in a finalization, or lowering it in a rollback. The subject is the feature's name. The intent holds the
+         * target level and precedes the write, so the level may have changed once it exists. The result proves that the change was
+         * confirmed.
+         */
         FEATURE,
+        /**
+         * Setting {@code min.insync.replicas} cluster-wide before ELR is enabled, which would otherwise change it. The subject is empty.
+         * The intent holds the value and precedes the write. The result proves that the value is set.
+         */
         MIN_ISR,
+        /**
+         * Not a roll, despite its name: a rollback's wait for metadata snapshots after it has lowered a feature level. The intent
+         * precedes the wait, and holds the offset that every node's snapshot must reach. The result proves that the wait is over.
+         */
         ROLL,
+        /**
+         * Anything that only a migration from ZooKeeper records; the package {@code migration} defines the subjects. For the main one,
+         * {@code step}, the intent names the step that begins, and the result proves that this step is complete. Others mark, for example,
+         * a restart of the active controller, or that a rollback has begun to remove the quorum.
+         */
         MIGRATION,
-        /** What a node's settings were before the run changed them. */
+        /**
+         * Data only: what a node's settings were before the run changed them, for a revert or a rollback. The subject is the node id. The
+         * intent precedes the node's first update.
+         */
         SETTINGS,
-        /** A corrected plan has taken the run over. */
+        /**
+         * Data only: a plan with corrected settings has taken the run over. The subject is empty. The intent holds the new plan, and
+         * precedes all work with it. It cancels the approvals and the completed forward restarts, so that those nodes get the corrected
+         * settings.
+         */
         AMEND,
-        /** The approval and the soak that a roll was started with. */
+        /**
+         * Data only: the approval and the soak that a roll was started with, so that a coordinator that was built without them skips
+         * neither when it resumes the run. The subject is the roll's purpose.
+         */
         PAUSES,
-        /** The changes of pins that the run's plans include. */
+        /**
+         * Changing pins: dynamic retention or roll times that would override the new value in a broker's file. With an empty subject, the
+         * intent lists all such changes that the run's plans include. With one change as the subject, the intent precedes its write, and
+         * the result says that the run has dealt with the change, possibly without a write.
+         */
         PINS,
-        /** The dynamic configs, its own or the cluster's defaults, that a broker lacked before its restart. */
+        /**
+         * Data only: the dynamic configs, its own or the cluster's defaults, that a broker did not use even before its restart, so that the
+         * restart is not blamed for them. The subject is a restart. The intent precedes the stop.
+         */
         IGNORED_DEFAULTS,
-        /** The static values that a broker is expected to start with. Done once it was compared with them. */
+        /**
+         * With a node id as the subject, the intent holds the static values that the broker is expected to start with, and precedes its
+         * stop. The result proves that the started broker was compared with them. Subjects with a prefix ({@code saved/}, {@code kept/},
+         * {@code access/}) store values of the node's saved configuration, or values that must survive when that is restored.
+         */
         EXPECTED_SETTINGS,
-        /** The running release of a node, which a rollback installs again because the node could not start with the installed one. */
+        /**
+         * Data only: the release that a node is running, which a rollback installs again because the node could not start with the
+         * installed one. The subject is the node id. The intent precedes the stop.
+         */
         KEEP_RELEASE,
-        /** The doubt whether followers can fetch from a restarted broker. Done once they were seen to. */
+        /**
+         * Checking that followers can fetch from a restarted broker. The subject is the node id. The intent records that there is a reason
+         * to doubt it. The result ends the doubt: the followers have fetched new records, or have stayed in the broker's ISRs for long
+         * enough.
+         */
         FOLLOWERS
     }
 
-    /** A value of RUN_BEGUN: the intent that precedes the run's first change. Without that intent the run blocks no other. */
+    /**
+     * The name of an optional value of the {@code RUN_BEGUN} record, which a migration writes. The value is the key of the intent that
+     * precedes the run's first change. Until that intent exists the run has changed nothing, so it counts as settled and blocks no other
+     * run.
+     */
     public static final String FIRST_CHANGE = "firstChange";
 
+    /** Marks values of a {@code RUN_BEGUN} record that hold an intent of the previous run: {@code inherited/ACTION/SUBJECT/NAME}. */
     private static final String INHERITED = "inherited";
-    private static final String REASON = "reason/";
-    private static final int CHUNK = 1000;
-    private static final List<Roll.Purpose> FORWARD = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
+    private static final String REASON_PREFIX = "reason/";
+    private static final int BASELINE_VALUES_PER_RECORD = 1000;
+    private static final List<Roll.Purpose> FORWARD_ROLLS = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
 
+    /** Null if this instance is read-only. */
     private final @Nullable JournalSession session;
     private final Time time;
-    private final Map<String, String> begun = new TreeMap<>();
+    /** The values of the run's first record, such as its id and its plan. Later calls update those that describe the plan. */
+    private final Map<String, String> runValues = new TreeMap<>();
     private final Map<String, String> baseline = new TreeMap<>();
+    /** The values of the latest intent for each {@code ACTION/SUBJECT}. The next two maps have the same kind of key. */
     private final Map<String, Map<String, String>> intents = new HashMap<>();
-    private final Map<String, Map<String, String>> earlierIntents = new HashMap<>();
+    private final Map<String, Map<String, String>> intentsOfEarlierRuns = new HashMap<>();
     private final Map<String, Map<String, String>> results = new HashMap<>();
     private final Set<String> approvals = new HashSet<>();
-    private final Map<String, String> overrides = new HashMap<>();
-    private final Set<Integer> interrupted = new TreeSet<>();
-    private Map<String, String> ended = Map.of();
+    private final Map<String, String> overrideReasonsByCheck = new HashMap<>();
+    private final Set<Integer> interruptedNodes = new TreeSet<>();
+    /** The values of the record that ended the latest call; empty if that call is still running or was killed. */
+    private Map<String, String> endValues = Map.of();
     private Optional<Mode> mode = Optional.empty();
     private Optional<Outcome> outcome = Optional.empty();
 
+    /** Replays the journal for a caller that owns it, and so may add records. */
     public RunJournal(JournalSession session, Time time) {
         this.session = session;
         this.time = time;
-        session.read().forEach(this::fold);
+        session.read().forEach(this::applyRecord);
     }
 
-    /** Read-only, for the status of a run that another process may own. */
+    /** Replays records without owning the journal, for the status of a run that another process may own. The instance is read-only. */
     public RunJournal(List<UpgradeRecord> records, Time time) {
         this.session = null;
         this.time = time;
-        records.forEach(this::fold);
+        records.forEach(this::applyRecord);
     }
 
-    private void fold(UpgradeRecord record) {
+    /** Applies one record to the state, whether it is replayed or has just been written. */
+    private void applyRecord(UpgradeRecord record) {
         switch (record.kind()) {
             case RUN_BEGUN -> {
-                begun.clear();
+                // A new run starts with an empty state. The intents of earlier runs stay available for look-up.
+                runValues.clear();
                 baseline.clear();
-                earlierIntents.putAll(intents);
+                intentsOfEarlierRuns.putAll(intents);
                 intents.clear();
                 results.clear();
                 approvals.clear();
-                overrides.clear();
-                interrupted.clear();
-                ended = Map.of();
+                overrideReasonsByCheck.clear();
+                interruptedNodes.clear();
+                endValues = Map.of();
                 mode = Optional.empty();
                 outcome = Optional.empty();
-                begun.putAll(PlanKeys.migrate(record.values()));
-                begun.forEach(this::inherit);
+                runValues.putAll(PlanKeys.migrate(record.values()));
+                runValues.forEach(this::decodeInheritedIntent);
             }
             case BASELINE -> baseline.putAll(record.values());
             case PHASE -> {
+                // A new call begins, so the outcome of the previous call no longer applies.
                 mode = Optional.of(Mode.valueOf(record.value("mode")));
-                begun.put(PlanKeys.SAVED, record.value(PlanKeys.SAVED));
-                ended = Map.of();
+                runValues.put(PlanKeys.SAVED, record.value(PlanKeys.SAVED));
+                endValues = Map.of();
                 outcome = Optional.empty();
             }
             case INTENT -> {
-                intents.put(key(record), record.values());
-                // What was done before a second intent says nothing about the second time.
-                results.remove(key(record));
-                foldIntent(record);
+                intents.put(actionKey(record), record.values());
+                // If the action is being repeated, the result of the earlier attempt says nothing about this one.
+                results.remove(actionKey(record));
+                applyConsequencesOfIntent(record);
             }
             case RESULT -> {
-                results.put(key(record), record.values());
+                results.put(actionKey(record), record.values());
                 if (record.value("action").equals(Action.TURN.name())) {
-                    interrupted.remove(nodeOf(key(record)));
+                    interruptedNodes.remove(nodeIdInKey(actionKey(record)));
                 }
             }
             case APPROVAL -> approvals.add(record.value("of"));
             case ENDED -> {
                 outcome = Optional.of(Outcome.valueOf(record.value("outcome")));
-                ended = record.values();
+                endValues = record.values();
             }
-            case OVERRIDE -> overrides.put(record.value("check"), record.value("reason"));
+            case OVERRIDE -> overrideReasonsByCheck.put(record.value("check"), record.value("reason"));
+            // Verdicts of the gate are kept only for people who read the journal.
             case GATE -> {}
         }
     }
 
-    private void inherit(String name, String value) {
+    /** Turns a value that {@link #handOn} has produced back into a part of an intent. Ignores any other value. */
+    private void decodeInheritedIntent(String name, String value) {
         String[] parts = name.split("/", 4);
         if (parts.length == 4 && parts[0].equals(INHERITED)) {
             intents.computeIfAbsent(parts[1] + "/" + parts[2], key -> new TreeMap<>())
@@ -152,123 +256,143 @@ public final class RunJournal {
         }
     }
 
-    /** Values for the first record of the next run, which then begins with this intent. */
-    public synchronized Map<String, String> handOn(Action action, String of) {
+    /**
+     * Encodes an intent of this run as values for the first record of the next run, which then begins with the same intent. Empty if there
+     * is no such intent. The subject must not contain a slash.
+     */
+    public synchronized Map<String, String> handOn(Action action, String subject) {
         Map<String, String> values = new TreeMap<>();
-        intent(action, of)
+        intent(action, subject)
                 .orElse(Map.of())
-                .forEach((name, value) -> values.put(String.join("/", INHERITED, key(action, of), name), value));
+                .forEach((name, value) -> values.put(String.join("/", INHERITED, actionKey(action, subject), name), value));
         return values;
     }
 
-    private void foldIntent(UpgradeRecord record) {
+    /** Applies what an intent means for other actions: it cancels the results that will no longer be true. */
+    private void applyConsequencesOfIntent(UpgradeRecord record) {
         String action = record.value("action");
         if (action.equals(Action.STOP.name())) {
-            interrupted.add(nodeOf(key(record)));
-            // A node is restarted again if it has lost what the roll gave it.
-            results.remove(key(Action.TURN, record.value("of")));
+            // A restart begins. It may have been completed once already: a node is restarted again if it has lost what
+            // the roll gave it.
+            interruptedNodes.add(nodeIdInKey(actionKey(record)));
+            results.remove(actionKey(Action.TURN, record.value("of")));
         } else if (action.equals(Action.BACK_OUT.name())) {
-            // A controller can be reverted after its restart was complete.
-            results.remove(key(Action.TURN, record.value("of")));
+            // A revert begins. It can undo a restart that was recorded as done: a controller may be reverted later in
+            // the roll.
+            results.remove(actionKey(Action.TURN, record.value("of")));
         } else if (action.equals(Action.SWAP.name())) {
-            // An update and its revert undo each other.
-            int node = nodeOf(key(record));
-            boolean isRevert = record.value("of").equals(restartKey(Roll.Purpose.BACK.name(), node));
-            (isRevert ? FORWARD : List.of(Roll.Purpose.BACK)).forEach(roll -> forget(roll, node));
+            // An update and its undoing cancel each other. An update of the BACK roll (a revert or a rollback) cancels
+            // the forward restarts of the node, and any other update cancels its BACK restart.
+            int node = nodeIdInKey(actionKey(record));
+            boolean isUndoRoll = record.value("of").equals(restartKey(Roll.Purpose.BACK.name(), node));
+            (isUndoRoll ? FORWARD_ROLLS : List.of(Roll.Purpose.BACK)).forEach(roll -> cancelRestartResults(roll, node));
         } else if (action.equals(Action.AMEND.name())) {
-            begun.put(PlanKeys.PLAN, record.value(PlanKeys.PLAN));
-            begun.put(PlanKeys.SECRETS, record.value(PlanKeys.SECRETS));
-            begun.put(PlanKeys.SAVED, record.value(PlanKeys.SAVED));
-            begun.putAll(PlanKeys.migrate(Map.copyOf(begun)));
-            touched().forEach(node -> FORWARD.forEach(roll -> forget(roll, node)));
+            // A corrected plan replaces the first one. Nodes that were restarted have the first plan's settings, so
+            // they must be updated, restarted and approved again.
+            runValues.put(PlanKeys.PLAN, record.value(PlanKeys.PLAN));
+            runValues.put(PlanKeys.SECRETS, record.value(PlanKeys.SECRETS));
+            runValues.put(PlanKeys.SAVED, record.value(PlanKeys.SAVED));
+            runValues.putAll(PlanKeys.migrate(Map.copyOf(runValues)));
+            touched().forEach(node -> FORWARD_ROLLS.forEach(roll -> cancelRestartResults(roll, node)));
             approvals.clear();
         }
     }
 
-    private void forget(Roll.Purpose roll, int nodeId) {
-        results.remove(key(Action.SWAP, restartKey(roll.name(), nodeId)));
-        results.remove(key(Action.TURN, restartKey(roll.name(), nodeId)));
+    /** Cancels the results that say that a roll has updated the node and completed its restart. The intents stay. */
+    private void cancelRestartResults(Roll.Purpose roll, int nodeId) {
+        results.remove(actionKey(Action.SWAP, restartKey(roll.name(), nodeId)));
+        results.remove(actionKey(Action.TURN, restartKey(roll.name(), nodeId)));
     }
 
-    private static int nodeOf(String key) {
+    private static int nodeIdInKey(String key) {
         return Integer.parseInt(key.substring(key.lastIndexOf('/') + 1));
     }
 
-    private static String key(UpgradeRecord record) {
+    private static String actionKey(UpgradeRecord record) {
         return record.value("action") + "/" + record.value("of");
     }
 
-    private static String key(Action action, String of) {
-        return action + "/" + of;
+    private static String actionKey(Action action, String subject) {
+        return action + "/" + subject;
     }
 
-    /** Names the restart of a node in a roll. */
-    public static String restartKey(String roll, int nodeId) {
-        return roll + "/" + nodeId;
+    /** The subject for the restart of a node in a roll, such as {@code BINARIES/2}. */
+    public static String restartKey(String rollPurpose, int nodeId) {
+        return rollPurpose + "/" + nodeId;
     }
 
+    /** Whether the journal holds any run, finished or not. */
     public synchronized boolean isBegun() {
-        return !begun.isEmpty();
+        return !runValues.isEmpty();
     }
 
-    /** Tells whether the last run has nothing left to do. */
+    /**
+     * Whether no run has anything left to do, so that a new one may begin: there is none, or the latest was abandoned, has not reached its
+     * {@link #FIRST_CHANGE}, has finished or was rolled back. A run that waits for its finalization is not settled.
+     */
     public synchronized boolean isSettled() {
         return !isBegun()
                 || isAbandoned()
-                || (begun.containsKey(FIRST_CHANGE) && !intents.containsKey(begun.get(FIRST_CHANGE)))
+                || (runValues.containsKey(FIRST_CHANGE) && !intents.containsKey(runValues.get(FIRST_CHANGE)))
                 || outcome.equals(Optional.of(Outcome.FINISHED))
                 || outcome.equals(Optional.of(Outcome.ROLLED_BACK));
     }
 
     public synchronized boolean isAbandoned() {
-        return ended.containsKey("abandoned");
+        return endValues.containsKey("abandoned");
     }
 
-    /** Why the last part of the run ended; none if it has not, or if it succeeded. Earlier releases stored them only as one text. */
+    /** Why the latest call ended; empty if it has not ended, or has succeeded. Earlier releases stored the reasons only as one text. */
     public synchronized List<String> reasons() {
         List<String> reasons = new ArrayList<>();
-        while (ended.containsKey(REASON + reasons.size())) {
-            reasons.add(ended.get(REASON + reasons.size()));
+        while (endValues.containsKey(REASON_PREFIX + reasons.size())) {
+            reasons.add(endValues.get(REASON_PREFIX + reasons.size()));
         }
-        String joined = ended.getOrDefault("why", "");
+        String joined = endValues.getOrDefault("why", "");
         return reasons.isEmpty() && !joined.isEmpty() ? List.of(joined) : reasons;
     }
 
-    /** Whether the run has begun this action on anything. */
+    /** Whether the run has an intent of this action for any subject. */
     public synchronized boolean hasBegun(Action action) {
         return intents.keySet().stream().anyMatch(key -> key.startsWith(action + "/"));
     }
 
-    /** Whether a node may have the release or the settings of the plan, because its update was begun and not reverted. */
+    /**
+     * Whether a node may have the release or the settings of the plan: its update was begun, and no revert or rollback of the node was
+     * completed since. The update may be that of an earlier run of the same plan, from which this run has inherited the previous settings.
+     */
     public synchronized boolean isUpdated(int nodeId) {
-        boolean byEarlierRun =
-                begun.containsKey(String.join("/", INHERITED, key(Action.SETTINGS, String.valueOf(nodeId)), "of"));
-        return (byEarlierRun
-                        || FORWARD.stream().anyMatch(roll -> isIntended(Action.SWAP, restartKey(roll.name(), nodeId))))
+        boolean wasUpdatedByEarlierRun =
+                runValues.containsKey(String.join("/", INHERITED, actionKey(Action.SETTINGS, String.valueOf(nodeId)), "of"));
+        return (wasUpdatedByEarlierRun
+                        || FORWARD_ROLLS.stream().anyMatch(roll -> isIntended(Action.SWAP, restartKey(roll.name(), nodeId))))
                 && !isDone(Action.TURN, restartKey(Roll.Purpose.BACK.name(), nodeId));
     }
 
-    /** Nodes whose latest restart was begun and not completed. */
+    /** The nodes whose latest restart was begun and not recorded as done, in a new set. They may be running or down. */
     public synchronized Set<Integer> interrupted() {
-        return new TreeSet<>(interrupted);
+        return new TreeSet<>(interruptedNodes);
     }
 
     public synchronized Optional<Mode> mode() {
         return mode;
     }
 
+    /** How the latest call ended; empty if it is still running, or was killed, detached or fenced. */
     public synchronized Optional<Outcome> outcome() {
         return outcome;
     }
 
+    /** A value that describes the run, such as {@link PlanKeys#PLAN}; an empty string if there is none. */
     public synchronized String begun(String name) {
-        return begun.getOrDefault(name, "");
+        return runValues.getOrDefault(name, "");
     }
 
     public String runId() {
         return begun("runId");
     }
 
+    /** The fencing token for the lifecycle's changes, by which a node refuses a coordinator that has lost the journal to another. */
     public Fence fence() {
         return new Fence(runId(), Objects.requireNonNull(session).token());
     }
@@ -277,107 +401,113 @@ public final class RunJournal {
         return new TreeMap<>(baseline);
     }
 
-    public synchronized boolean isApproved(String of) {
-        return approvals.contains(of);
+    /** Whether the operator has given this approval in this run, and since the plan was last corrected. */
+    public synchronized boolean isApproved(String subject) {
+        return approvals.contains(subject);
     }
 
-    public synchronized boolean isIntended(Action action, String of) {
-        return intents.containsKey(key(action, of));
+    public synchronized boolean isIntended(Action action, String subject) {
+        return intents.containsKey(actionKey(action, subject));
     }
 
-    public synchronized boolean isDone(Action action, String of) {
-        return results.containsKey(key(action, of));
+    /** Whether the action has a result that no later intent has cancelled. */
+    public synchronized boolean isDone(Action action, String subject) {
+        return results.containsKey(actionKey(action, subject));
     }
 
-    /** What the last intent said about something; empty if there was none. */
-    public synchronized Optional<Map<String, String>> intent(Action action, String of) {
-        return Optional.ofNullable(intents.get(key(action, of)));
+    /** The values of this run's latest intent for the action and subject; empty if there is none. */
+    public synchronized Optional<Map<String, String>> intent(Action action, String subject) {
+        return Optional.ofNullable(intents.get(actionKey(action, subject)));
     }
 
-    /** The same, or else what the last intent of an earlier run said. */
-    public synchronized Optional<Map<String, String>> intentOfAnyRun(Action action, String of) {
-        return intent(action, of).or(() -> Optional.ofNullable(earlierIntents.get(key(action, of))));
+    /** Like {@link #intent}, but falls back to the latest such intent of an earlier run. */
+    public synchronized Optional<Map<String, String>> intentOfAnyRun(Action action, String subject) {
+        return intent(action, subject).or(() -> Optional.ofNullable(intentsOfEarlierRuns.get(actionKey(action, subject))));
     }
 
-    /** Nodes that this run meant to stop, in whatever roll. */
+    /** The nodes whose restart this run has begun in any roll, whether or not they were then stopped, in a new set. */
     public synchronized Set<Integer> touched() {
         Set<Integer> nodes = new TreeSet<>();
         String prefix = Action.STOP + "/";
-        intents.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(key -> nodes.add(nodeOf(key)));
+        intents.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(key -> nodes.add(nodeIdInKey(key)));
         return nodes;
     }
 
+    /** Writes the first record of a new run, which replaces the state of the previous one. */
     public void begin(Map<String, String> values) {
-        write(Kind.RUN_BEGUN, values);
+        appendAndApply(Kind.RUN_BEGUN, values);
     }
 
-    public void enter(Mode next, Map<String, String> more) {
-        Map<String, String> values = new TreeMap<>(more);
-        values.put("mode", next.name());
-        write(Kind.PHASE, values);
+    /** Records the beginning of a call. */
+    public void enter(Mode nextMode, Map<String, String> details) {
+        Map<String, String> values = new TreeMap<>(details);
+        values.put("mode", nextMode.name());
+        appendAndApply(Kind.PHASE, values);
     }
 
+    /** Whether the plan that began the run overrode this preflight check with exactly this reason. */
     public synchronized boolean beganWithOverride(String check, String reason) {
-        return reason.equals(overrides.get(check));
+        return reason.equals(overrideReasonsByCheck.get(check));
     }
 
     public void override(String check, String reason) {
-        write(Kind.OVERRIDE, Map.of("check", check, "reason", reason));
+        appendAndApply(Kind.OVERRIDE, Map.of("check", check, "reason", reason));
     }
 
-    public void intend(Action action, String of, Map<String, String> more) {
-        write(Kind.INTENT, with(action, of, more));
+    public void intend(Action action, String subject, Map<String, String> details) {
+        appendAndApply(Kind.INTENT, withActionAndSubject(action, subject, details));
     }
 
-    public void done(Action action, String of, Map<String, String> more) {
-        write(Kind.RESULT, with(action, of, more));
+    public void done(Action action, String subject, Map<String, String> details) {
+        appendAndApply(Kind.RESULT, withActionAndSubject(action, subject, details));
     }
 
-    public void gate(String of, String verdict) {
-        write(Kind.GATE, Map.of("of", of, "verdict", verdict));
+    public void gate(String subject, String verdict) {
+        appendAndApply(Kind.GATE, Map.of("of", subject, "verdict", verdict));
     }
 
-    public void approved(String of) {
-        write(Kind.APPROVAL, Map.of("of", of));
+    public void approved(String subject) {
+        appendAndApply(Kind.APPROVAL, Map.of("of", subject));
     }
 
-    public void ended(Outcome how, List<String> reasons) {
-        Map<String, String> values = new TreeMap<>(Map.of("outcome", how.name(), "why", String.join(" ", reasons)));
+    /** Records the end of a call. The reasons are stored one by one, and also as the single text that earlier releases stored. */
+    public void ended(Outcome endOutcome, List<String> reasons) {
+        Map<String, String> values = new TreeMap<>(Map.of("outcome", endOutcome.name(), "why", String.join(" ", reasons)));
         for (int i = 0; i < reasons.size(); i++) {
-            values.put(REASON + i, reasons.get(i));
+            values.put(REASON_PREFIX + i, reasons.get(i));
         }
-        write(Kind.ENDED, values);
+        appendAndApply(Kind.ENDED, values);
     }
 
-    /** Outcomes are released and cannot grow, so this is an abort with a mark. */
-    public void abandon(String why) {
-        write(Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), "why", why, "abandoned", "true"));
+    /** Ends the run for good. The outcomes are released API and cannot get a new constant, so this is stored as an abort with a mark. */
+    public void abandon(String reason) {
+        appendAndApply(Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), "why", reason, "abandoned", "true"));
     }
 
-    /** In pieces, because a line is read into memory whole. */
+    /** Adds values to the baseline, and marks it as complete. Writes them in chunks, because each record is read into memory whole. */
     public void writeBaseline(Map<String, String> values) {
-        Map<String, String> piece = new TreeMap<>();
+        Map<String, String> chunk = new TreeMap<>();
         values.forEach((name, value) -> {
-            piece.put(name, value);
-            if (piece.size() == CHUNK) {
-                write(Kind.BASELINE, piece);
-                piece.clear();
+            chunk.put(name, value);
+            if (chunk.size() == BASELINE_VALUES_PER_RECORD) {
+                appendAndApply(Kind.BASELINE, chunk);
+                chunk.clear();
             }
         });
-        write(Kind.BASELINE, piece);
+        appendAndApply(Kind.BASELINE, chunk);
         done(Action.BASELINE, "", Map.of());
     }
 
-    private static Map<String, String> with(Action action, String of, Map<String, String> more) {
-        Map<String, String> values = new LinkedHashMap<>(more);
+    private static Map<String, String> withActionAndSubject(Action action, String subject, Map<String, String> details) {
+        Map<String, String> values = new LinkedHashMap<>(details);
         values.put("action", action.name());
-        values.put("of", of);
+        values.put("of", subject);
         return values;
     }
 
-    private synchronized void write(Kind kind, Map<String, String> values) {
+    private synchronized void appendAndApply(Kind kind, Map<String, String> values) {
         UpgradeRecord record = new UpgradeRecord(time.now(), kind, values);
         Objects.requireNonNull(session).append(record);
-        fold(record);
+        applyRecord(record);
     }
 }

@@ -7,8 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The coordinator's settings for a run. Without a {@code canarySoak}, {@link Soak} decides. With a {@code fixedSnapshotWait} of zero,
- * a rollback is blocked if the lifecycle does not report metadata snapshots.
+ * The options from the coordinator's builder, which documents them in full. They apply to every call of that coordinator.
+ *
+ * @param stopTimeout how long a node may take to stop
+ * @param nodeTimeout how long a started node may take to rejoin the cluster, and an unreachable host to respond again
+ * @param gateTimeout how long to wait until a node may stop; also the limit of most other waits for the cluster
+ * @param leadersTimeout how long to wait for a broker to lead its preferred partitions again
+ * @param polling how often to poll
+ * @param coolDown the pause after each wave
+ * @param canarySoak a fixed soak for the first node of each role; if empty, {@link Soak} decides
+ * @param needsApproval whether to wait for the operator after the first node of each role
+ * @param snapshotWait how long a rollback waits for metadata snapshots after it has lowered a feature level
+ * @param fixedSnapshotWait how long it waits instead if the lifecycle does not report snapshots; zero blocks such a rollback
+ * @param runner runs the restarts of a wave
  */
 public record RunSettings(
         Duration stopTimeout,
@@ -24,7 +35,7 @@ public record RunSettings(
         TaskRunner runner) {
     /** Runs a task for each node of a wave. */
     public interface TaskRunner {
-        /** Runs all to their end, in parallel or not, and throws what the first one threw. */
+        /** Runs the tasks, in parallel or not, until all have ended. Throws the exception of the first task that failed. */
         void all(List<Runnable> tasks);
     }
 }

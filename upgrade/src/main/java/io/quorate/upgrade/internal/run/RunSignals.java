@@ -13,22 +13,31 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/** Requests to pause, abort, detach or approve a run. Any thread may make them; the run acts on them at its safe points. */
+/**
+ * Carries the operator's requests to pause, abort, detach or approve from any thread to the run. There is one instance for each call.
+ *
+ * <p>A pause or an abort takes effect only at a <i>safe point</i> ({@link #safePoint}), where the run keeps no node down. Acting at once
+ * could leave a node stopped. Detaching, in contrast, also ends the next sleep in the middle of a restart: the run ends as if its process
+ * had been killed, and a repeated call continues it.
+ *
+ * <p>The class also holds the run's {@link LoginWait}, which an abort or a detach cuts short.
+ */
 public final class RunSignals {
+    /** Whether the gateway has returned a state of the cluster in this call. The run waits only for a login that has worked before. */
     final AtomicBoolean hasLoggedIn = new AtomicBoolean();
-    private final LoginWait logins;
+    private final LoginWait loginWait;
     private final Time time;
-    private final Duration poll;
+    private final Duration signalPollInterval;
     private volatile boolean paused;
     private volatile boolean aborted;
     private volatile boolean detached;
     private volatile boolean approved;
-    private volatile boolean deferred;
+    private volatile boolean abortAndPauseDeferred;
 
-    public RunSignals(Time time, Duration poll) {
+    public RunSignals(Time time, Duration signalPollInterval) {
         this.time = time;
-        this.logins = new LoginWait(time);
-        this.poll = poll;
+        this.loginWait = new LoginWait(time);
+        this.signalPollInterval = signalPollInterval;
     }
 
     Time time() {
@@ -36,7 +45,7 @@ public final class RunSignals {
     }
 
     public LoginWait logins() {
-        return logins;
+        return loginWait;
     }
 
     public void pause() {
@@ -49,14 +58,14 @@ public final class RunSignals {
 
     public void abort() {
         aborted = true;
-        if (!deferred) {
-            logins.end();
+        if (!abortAndPauseDeferred) {
+            loginWait.end();
         }
     }
 
     public void detach() {
         detached = true;
-        logins.end();
+        loginWait.end();
     }
 
     public void approve() {
@@ -67,29 +76,32 @@ public final class RunSignals {
         return aborted;
     }
 
-    /** How a run ends whose wait for a login was in vain, or was cut short. */
+    /** The outcome of a run whose wait for a login has timed out, or was cut short by a detach or an abort. */
     public Outcome withoutLogin() {
-        return detached ? Outcome.DETACHED : aborted && !deferred ? Outcome.ABORTED : Outcome.BLOCKED;
+        return detached ? Outcome.DETACHED : aborted && !abortAndPauseDeferred ? Outcome.ABORTED : Outcome.BLOCKED;
     }
 
     public boolean isPaused() {
         return paused;
     }
 
-    /** Suspends the safe points while the cluster has no working controller. Detaching still takes effect at once. */
+    /** Suspends the safe points while a migration leaves the cluster without a working controller. Detaching still takes effect at once. */
     public void deferAbortAndPause() {
-        deferred = true;
+        abortAndPauseDeferred = true;
     }
 
-    /** A request that was made meanwhile takes effect at the next safe point. */
+    /** Ends that suspension. A request that was made meanwhile takes effect at the next safe point. */
     public void allowAbortAndPause() {
-        deferred = false;
+        abortAndPauseDeferred = false;
     }
 
-    /** Every node is up here: this is where a run pauses and aborts. */
+    /**
+     * A safe point: blocks while the run is paused, and ends it if it was detached or aborted, or has given up waiting for a login. Call it
+     * only where the run keeps no node down.
+     */
     public void safePoint(ProgressTracker tracker) {
         throwIfDetached();
-        if (deferred) {
+        if (abortAndPauseDeferred) {
             return;
         }
         if (paused && !aborted) {
@@ -100,24 +112,27 @@ public final class RunSignals {
         if (aborted) {
             throw new RunStoppedException(Outcome.ABORTED, "The run was aborted. No node is down because of it.");
         }
-        logins.givenUp().ifPresent(why -> {
-            throw new RunStoppedException(Outcome.BLOCKED, List.of(why, RunStoppedException.remedy(why)));
+        loginWait.givenUp().ifPresent(reason -> {
+            throw new RunStoppedException(Outcome.BLOCKED, List.of(reason, RunStoppedException.remedy(reason)));
         });
     }
 
-    /** Waits for the approval; every node is up here. */
-    public void awaitApproval(ProgressTracker tracker, String of) {
-        tracker.control(RunControl.AWAITING_APPROVAL, "approval of " + of);
+    /**
+     * Blocks until the operator approves, and uses that approval up. An abort ends the run, so call it only where the run keeps no node
+     * down.
+     */
+    public void awaitApproval(ProgressTracker tracker, String subject) {
+        tracker.control(RunControl.AWAITING_APPROVAL, "approval of " + subject);
         awaitSignal(() -> approved || aborted);
         if (!approved) {
             throw new RunStoppedException(
-                    Outcome.ABORTED, "The run was aborted while waiting for approval of " + of + ".");
+                    Outcome.ABORTED, "The run was aborted while waiting for approval of " + subject + ".");
         }
         approved = false;
         tracker.control(RunControl.RUNNING, "");
     }
 
-    /** Throws if the run is detached, wherever it is. */
+    /** Ends the run if it was detached, even if a node is down. */
     void throwIfDetached() {
         if (detached) {
             throw new RunStoppedException(
@@ -148,17 +163,17 @@ public final class RunSignals {
     }
 
     private void awaitSignal(BooleanSupplier signal) {
-        poller((polls, elapsed) -> poll).until("a signal", signal::getAsBoolean, given -> given);
+        poller((polls, elapsed) -> signalPollInterval).until("a signal", signal::getAsBoolean, given -> given);
     }
 
+    /** Sleeps, and ends the run within a second if it is detached meanwhile. A pause or an abort has no effect here. */
     public void waitFor(Duration duration) {
         throwIfDetached();
         try {
-            // In slices, because close() waits for the run, and a cool-down may last minutes.
-            Poller.every(Duration.ofSeconds(1), time).timeout(duration).until("an upgrade", () -> detached, is -> is);
+            // Sleep in slices, because close() waits for the run, and a cool-down may last minutes.
+            Poller.every(Duration.ofSeconds(1), time).timeout(duration).until("an upgrade", () -> detached, isDetached -> isDetached);
         } catch (OperationInterruptedException e) {
-            // The thread is the run's own, so this is the end of the process.
-
+            // The thread belongs to the run, so an interrupt means that the process is shutting down.
             detach();
         }
         throwIfDetached();

@@ -8,14 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Ends a run where it stands: everything that was done is in the journal, and nothing more is done. */
+/**
+ * Ends the current call of a run early, with an outcome such as {@code BLOCKED} or {@code ABORTED}. Any step may throw it, and
+ * {@code UpgradeRun} turns it into the result for the operator. All that was done is in the journal, so a repeated call can continue.
+ */
 public final class RunStoppedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final Outcome outcome;
 
-    /** Sentences. */
+    /** Whole sentences for the operator: usually the cause first, and the remedy last. */
     private final ArrayList<String> reasons;
 
     public RunStoppedException(Outcome outcome, List<String> reasons) {
@@ -37,7 +40,10 @@ public final class RunStoppedException extends RuntimeException {
         return List.copyOf(reasons);
     }
 
-    /** Ends the run if a gap is a missing ACL, or a failed login that was not waited out. Never call it between a stop and a start. */
+    /**
+     * Ends the run if a gap is a missing ACL, or a failed login that was not waited out, because further polls would not help. Never call
+     * it between the stop and the start of a node, which would stay down.
+     */
     public static void ifDenied(List<Gap> gaps) {
         Optional<Gap> denied = denial(gaps);
         if (denied.isPresent()) {
@@ -53,7 +59,7 @@ public final class RunStoppedException extends RuntimeException {
         return gaps.stream().filter(gap -> gap.kind() == Gap.Kind.DENIED).findFirst();
     }
 
-    /** What to do about the reason of a denial. */
+    /** The sentence that tells the operator what to do about a denial with this reason. */
     public static String remedy(String reason) {
         return (Reasons.isOfFailedLogin(reason)
                         ? "This client's login failed. Check its credentials and its identity provider"

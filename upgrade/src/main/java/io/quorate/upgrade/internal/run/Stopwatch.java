@@ -4,25 +4,25 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.time.Time;
 import java.time.Duration;
 
-/** Measures a wait that can start over, on the clock of the run. */
+/** Measures the time since its creation or its last restart, on the run's clock. Polling loops use it for timeouts and periodic checks. */
 public final class Stopwatch {
     private final Time time;
-    private long begun;
+    private long startNanos;
 
     public Stopwatch(Time time) {
         this.time = time;
-        this.begun = time.nanos();
+        this.startNanos = time.nanos();
     }
 
     public void restart() {
-        begun = time.nanos();
+        startNanos = time.nanos();
     }
 
     public boolean hasLasted(Duration duration) {
         return elapsed().compareTo(duration) >= 0;
     }
 
-    /** True once in each period, for calls that cost too much to make at every poll. */
+    /** Returns true, and restarts, if the period has passed. That is once in each period, for calls that cost too much for every poll. */
     public boolean isDue(Duration period) {
         boolean due = hasLasted(period);
         if (due) {
@@ -32,6 +32,6 @@ public final class Stopwatch {
     }
 
     public Duration elapsed() {
-        return Duration.ofNanos(time.nanos() - begun);
+        return Duration.ofNanos(time.nanos() - startNanos);
     }
 }

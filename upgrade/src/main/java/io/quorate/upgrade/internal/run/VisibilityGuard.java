@@ -13,28 +13,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a run whose principal does not see every topic: no other check protects a hidden one. The plan's own check is not enough, because
- * ACLs change and a saved plan may be run by another principal. Create one for each check.
+ * Ends a run whose principal cannot see every topic. Kafka omits a topic that the principal may not describe, so the gate could allow a
+ * stop that takes its partitions offline, and no other check would notice.
+ *
+ * <p>The run checks when it records its baseline, before each wave, before it raises a feature level, when a topic seems to have been
+ * deleted, and before a migration's rollback stops the quorum. The plan's own check is not enough, because ACLs change and a saved plan may
+ * be run by another principal. The guard keeps state between polls, so create one for each check.
  */
 public final class VisibilityGuard {
-    /** Log dirs are inconclusive for a moment while a topic is created, so one unknown result is not final. */
-    private static final Duration GRACE = Duration.ofSeconds(3);
+    /** How long an inconclusive check is repeated. The log dirs, which it uses, are inconclusive for a moment while a topic is created. */
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
 
     private final RunContext context;
-    private @Nullable Stopwatch unknownFor;
+    /** Runs while the check is inconclusive although all brokers are online; null otherwise. */
+    private @Nullable Stopwatch sinceInconclusive;
 
     public VisibilityGuard(RunContext context) {
         this.context = context;
     }
 
+    /** Waits until it is confirmed that no topic is hidden, or ends the run. Does nothing if the plan has turned the safety checks off. */
     public void require() {
         if (context.plan().request().policy().level() == SafetyLevel.NONE) {
             return;
         }
-        context.await("confirmation that no topic is hidden", context.settings().gateTimeout(), this::poll);
+        context.await("confirmation that no topic is hidden", context.settings().gateTimeout(), this::pollVisibility);
     }
 
-    /** Nodes that are down already are only started, which is never refused. */
+    /** The same before a wave, unless all of its nodes are down already: those are only started, which hidden topics must not prevent. */
     public void requireToStop(Wave wave) {
         if (wave.nodeIds().stream()
                 .anyMatch(node -> !context.lifecycle().status(node).isStopped())) {
@@ -42,7 +48,8 @@ public final class VisibilityGuard {
         }
     }
 
-    private List<String> poll() {
+    /** Returns nothing if all topics are visible, or else why the run keeps waiting. Throws if further polls would not help. */
+    private List<String> pollVisibility() {
         ClusterState state = context.gateway().observeVisibility();
         ClusterIdCheck.haltIfOther(context.plan(), state);
         Gap gap = state.topicVisibility().gap().orElse(null);
@@ -50,14 +57,19 @@ public final class VisibilityGuard {
             return List.of();
         }
         if (state.topicVisibility().status() == TopicVisibility.Status.PARTIAL) {
+            // Some topics are known to be hidden.
             throw refusal(gap, "Then repeat the call to continue.");
         }
         if (gap.kind() == Gap.Kind.UNREACHABLE
                 || !state.onlineBrokers().containsAll(context.plan().brokerIds())) {
-            unknownFor = null;
-        } else if (unknownFor == null) {
-            unknownFor = new Stopwatch(context.time());
-        } else if (unknownFor.hasLasted(GRACE)) {
+            // A missing broker or response may explain the inconclusive check, so wait without using up the grace
+            // period.
+            sinceInconclusive = null;
+        } else if (sinceInconclusive == null) {
+            // The check is inconclusive although all brokers are online: start the grace period.
+            sinceInconclusive = new Stopwatch(context.time());
+        } else if (sinceInconclusive.hasLasted(GRACE_PERIOD)) {
+            // It has stayed inconclusive, so only the operator can say that nothing is hidden.
             throw refusal(
                     gap,
                     "If the RollingUpgradeCoordinator is built from an Admin, call assumeAllTopicsVisible() on its builder. Then repeat the call to continue.");

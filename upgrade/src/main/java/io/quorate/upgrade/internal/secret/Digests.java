@@ -9,25 +9,27 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The digests of one plan's secrets. Each is slow on purpose, and every call with the plan needs it again. Only names of settings,
- * salts and digests are kept, as in a journal, and they do not keep the plan alive.
+ * Caches the digests of one plan's secrets. A digest is slow on purpose, and every call (start, finalize or roll back) needs it again to
+ * compare the plan with the journal.
+ *
+ * <p>The cache holds only names of settings, salts and digests, as a journal does. It does not keep the plan from being garbage collected.
  */
 public final class Digests {
     private static final Map<Plan, Digests> BY_PLAN = Collections.synchronizedMap(new WeakHashMap<>());
 
     private record Input(Set<String> keys, String salt) {}
 
-    private final Map<Input, String> known = new ConcurrentHashMap<>();
+    private final Map<Input, String> digestsByInput = new ConcurrentHashMap<>();
 
     private Digests() {}
 
-    /** Plans with different secrets must not be equal. */
+    /** The cache of this plan. Equal plans share one, so plans with different secrets must not be equal. */
     public static Digests of(Plan plan) {
         return BY_PLAN.computeIfAbsent(plan, unused -> new Digests());
     }
 
-    /** {@link Secrets#digest} of some or all of this plan's secrets. */
+    /** The {@link Secrets#digest} of some or all of this plan's secrets. It is computed once for each set of keys and each salt. */
     public String get(Secrets secrets, String salt) {
-        return known.computeIfAbsent(new Input(Set.copyOf(secrets.keys()), salt), unused -> secrets.digest(salt));
+        return digestsByInput.computeIfAbsent(new Input(Set.copyOf(secrets.keys()), salt), unused -> secrets.digest(salt));
     }
 }

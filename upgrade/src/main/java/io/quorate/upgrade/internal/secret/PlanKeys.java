@@ -15,40 +15,50 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The text by which a journal recognizes the plan of a run: {@code CLUSTER ERA to TARGET, nodes [1, 2], set a=b, remove c}. Earlier
- * releases wrote secret values into it. A restart of chosen nodes has the target {@code restart only [2]}, and keys for a role or a node
- * have a prefix: {@code set broker/a=b, set 2/a=c}.
+ * Parses and compares plan keys. A <i>plan key</i> is the text by which a journal identifies the plan of a run: {@code CLUSTER ERA to
+ * TARGET, nodes [1, 2], set a=b, remove c}. The part before the nodes is the <i>goal</i>, and the part after them the <i>change</i>. A
+ * restart of chosen nodes has the target {@code restart only [2]}, and settings for a role or a node have a prefix: {@code set broker/a=b,
+ * set 2/a=c}.
+ *
+ * <p>When a call opens the journal, the key decides whether its plan continues the unfinished run, corrects it, or is another plan. A
+ * secret value is hidden in the key, and compared by a digest that is stored next to it. Earlier releases wrote some secret values into the
+ * key, so their records are converted when they are read. Otherwise the secrets would reach messages, and the plan would no longer match
+ * its run.
  */
 public final class PlanKeys {
-    /** The names of the key, and of the digest of its secrets, in a journal record. */
+    /** The name under which a journal record stores the plan key. */
     public static final String PLAN = "plan";
 
+    /** The name under which it stores the digest of the plan's secrets. */
     public static final String SECRETS = "secrets";
 
-    /** The whole plan of the latest call as JSON, without its secrets. */
+    /** The name under which it stores the whole plan of the latest call, as JSON without secrets. */
     public static final String SAVED = "savedPlan";
 
-    private static final Pattern KEY = Pattern.compile("(.*?), nodes \\[[^]]*], (.*)", Pattern.DOTALL);
-    private static final Pattern GOAL =
+    /** Splits a key into its goal and its change. */
+    private static final Pattern GOAL_AND_CHANGE = Pattern.compile("(.*?), nodes \\[[^]]*], (.*)", Pattern.DOTALL);
+    /** Splits a key into its cluster, its era, its target and the rest. */
+    private static final Pattern GOAL_PARTS =
             Pattern.compile("(\\S+) (KRAFT|ZOOKEEPER) to (\\S+)((?: only \\[[^]]*])?, nodes .*)", Pattern.DOTALL);
-    private static final Pattern MIGRATION = Pattern.compile("\\S+ from ZooKeeper to KRaft, .*");
-    private static final Pattern SEPARATOR = Pattern.compile(", (?=set [^\\s=]+=|remove [^\\s,]+(?:, |$))");
-    private static final Pattern SET = Pattern.compile("set ([^=]+)=(.*)", Pattern.DOTALL);
+    private static final Pattern MIGRATION_KEY = Pattern.compile("\\S+ from ZooKeeper to KRaft, .*");
+    /** Matches only a comma that precedes another entry, because values contain commas too. */
+    private static final Pattern ENTRY_SEPARATOR = Pattern.compile(", (?=set [^\\s=]+=|remove [^\\s,]+(?:, |$))");
+    private static final Pattern SET_ENTRY = Pattern.compile("set ([^=]+)=(.*)", Pattern.DOTALL);
 
     private PlanKeys() {}
 
-    /** Cluster, era and target. The nodes do not identify a plan, because brokers are added and removed during a run. */
+    /** The cluster, the era and the target. The nodes do not identify a plan, because brokers may be added and removed during a run. */
     public static String goal(String key) {
-        Matcher parts = KEY.matcher(key);
+        Matcher parts = GOAL_AND_CHANGE.matcher(key);
         return parts.matches() ? parts.group(1) : key;
     }
 
-    /** The key as an operator reads it. One of an unknown shape is returned unchanged. */
+    /** The key in words for an operator. A key of an unknown format is returned unchanged. */
     public static String describe(String key) {
-        if (MIGRATION.matcher(key).matches()) {
+        if (MIGRATION_KEY.matcher(key).matches()) {
             return "migration of cluster " + key;
         }
-        Matcher parts = GOAL.matcher(key);
+        Matcher parts = GOAL_PARTS.matcher(key);
         if (!parts.matches()) {
             return key;
         }
@@ -59,22 +69,22 @@ public final class PlanKeys {
 
     /** Whether the plan changes neither a release nor a setting, and so has no rollback. */
     public static boolean isPlainRestart(String key) {
-        Matcher parts = GOAL.matcher(key);
+        Matcher parts = GOAL_PARTS.matcher(key);
         return parts.matches()
                 && parts.group(3).equals("restart")
                 && settings(key).isEmpty();
     }
 
-    private static String change(String key) {
-        Matcher parts = KEY.matcher(key);
+    private static String changeText(String key) {
+        Matcher parts = GOAL_AND_CHANGE.matcher(key);
         return parts.matches() ? parts.group(2) : "";
     }
 
-    /** The settings that the plan sets or removes. */
+    /** The names of the settings that the plan sets or removes. */
     public static Set<String> settings(String key) {
         Set<String> settings = new TreeSet<>();
-        for (String part : SEPARATOR.split(change(key), -1)) {
-            Matcher set = SET.matcher(part);
+        for (String part : ENTRY_SEPARATOR.split(changeText(key), -1)) {
+            Matcher set = SET_ENTRY.matcher(part);
             if (set.matches()) {
                 settings.add(set.group(1));
             } else if (part.startsWith("remove ")) {
@@ -84,70 +94,84 @@ public final class PlanKeys {
         return settings;
     }
 
-    /** The secrets that the first record of a run shows; none unless an earlier release, which hid fewer, wrote it. */
-    public static Secrets exposed(Map<String, String> begun) {
-        Map<String, String> set = values(begun.getOrDefault(PLAN, ""));
+    /** The secrets that a run's first record holds in plain text. There are none unless an earlier release, which hid fewer, wrote it. */
+    public static Secrets exposed(Map<String, String> runValues) {
+        Map<String, String> set = assignedValues(runValues.getOrDefault(PLAN, ""));
         set.values().removeIf(Secrets.HIDDEN::equals);
         return new Secrets(set);
     }
 
-    private static Map<String, String> values(String key) {
+    private static Map<String, String> assignedValues(String key) {
         Map<String, String> set = new TreeMap<>();
-        for (String part : SEPARATOR.split(change(key), -1)) {
-            Matcher one = SET.matcher(part);
-            if (one.matches()) {
-                set.put(one.group(1), one.group(2));
+        for (String part : ENTRY_SEPARATOR.split(changeText(key), -1)) {
+            Matcher assignment = SET_ENTRY.matcher(part);
+            if (assignment.matches()) {
+                set.put(assignment.group(1), assignment.group(2));
             }
         }
         return set;
     }
 
-    private static String changeHiding(String key, Collection<String> settings) {
+    /** The change of a key, with the values of the given settings hidden. */
+    private static String changeTextHiding(String key, Collection<String> namesToHide) {
         List<String> parts = new ArrayList<>();
-        for (String part : SEPARATOR.split(change(key), -1)) {
-            Matcher one = SET.matcher(part);
-            boolean isHidden = one.matches() && settings.contains(one.group(1));
-            parts.add(isHidden ? "set " + one.group(1) + "=" + Secrets.HIDDEN : part);
+        for (String part : ENTRY_SEPARATOR.split(changeText(key), -1)) {
+            Matcher assignment = SET_ENTRY.matcher(part);
+            boolean isHidden = assignment.matches() && namesToHide.contains(assignment.group(1));
+            parts.add(isHidden ? "set " + assignment.group(1) + "=" + Secrets.HIDDEN : part);
         }
         return String.join(", ", parts);
     }
 
-    /** The first record of a run as this release writes it. */
-    public static Map<String, String> migrate(Map<String, String> begun) {
-        Secrets secrets = exposed(begun);
+    /**
+     * Converts the values of a run's first record to what this release would write: exposed secrets are hidden in the key, and a digest of
+     * them is added. If the record has a digest already, the stored value becomes {@code FIRST_DIGEST SECOND_DIGEST NAME...}, where the
+     * second digest and the names are those of the newly hidden settings.
+     */
+    public static Map<String, String> migrate(Map<String, String> runValues) {
+        Secrets secrets = exposed(runValues);
         if (secrets.isEmpty()) {
-            return begun;
+            return runValues;
         }
-        String key = begun.getOrDefault(PLAN, "");
-        Map<String, String> migrated = new TreeMap<>(begun);
-        migrated.put(PLAN, key.substring(0, key.length() - change(key).length()) + changeHiding(key, secrets.keys()));
-        String digest = secrets.digest(begun.getOrDefault("runId", ""));
-        String earlier = begun.getOrDefault(SECRETS, "");
-        migrated.put(
-                SECRETS, earlier.isEmpty() ? digest : earlier + " " + digest + " " + String.join(" ", secrets.keys()));
-        return migrated;
+        String key = runValues.getOrDefault(PLAN, "");
+        Map<String, String> converted = new TreeMap<>(runValues);
+        converted.put(PLAN, key.substring(0, key.length() - changeText(key).length()) + changeTextHiding(key, secrets.keys()));
+        String digest = secrets.digest(runValues.getOrDefault("runId", ""));
+        String storedDigest = runValues.getOrDefault(SECRETS, "");
+        converted.put(
+                SECRETS, storedDigest.isEmpty() ? digest : storedDigest + " " + digest + " " + String.join(" ", secrets.keys()));
+        return converted;
     }
 
     /**
-     * Whether a plan with this key and these settings makes the change of a journal's run. Releases differ in what they hide, so the
-     * journal decides which values are compared by their digest. After {@link #migrate}, it may have a digest of those that were hidden
-     * first, a digest of the others, and the keys of the others.
+     * Whether a plan sets and removes the same settings, with the same values, as the run in the journal. Releases differ in what they
+     * hide, so the journal decides which values are compared by their digest; the others are compared as text.
+     *
+     * @param key the key of the plan
+     * @param settings the values that the plan sets, including secrets
+     * @param digests the plan's cache of digests
+     * @param runValue looks up a value of the journal's run, as {@link #migrate} has converted it
      */
     public static boolean isSameChange(
-            String key, Map<String, String> settings, Digests digests, UnaryOperator<String> begun) {
-        List<String> missing = new Secrets(settings).missing();
-        Set<String> hidden = new TreeSet<>(new Secrets(values(begun.apply(PLAN))).missing());
-        hidden.addAll(missing);
-        if (!changeHiding(key, hidden).equals(changeHiding(begun.apply(PLAN), hidden))) {
+            String key, Map<String, String> settings, Digests digests, UnaryOperator<String> runValue) {
+        // A plan that was saved and loaded again has placeholders instead of its secrets.
+        List<String> missingInPlan = new Secrets(settings).missing();
+        Set<String> hiddenNames = new TreeSet<>(new Secrets(assignedValues(runValue.apply(PLAN))).missing());
+        hiddenNames.addAll(missingInPlan);
+        // First compare the texts, leaving out each value that either side lacks.
+        if (!changeTextHiding(key, hiddenNames).equals(changeTextHiding(runValue.apply(PLAN), hiddenNames))) {
             return false;
         }
-        List<String> parts = List.of(begun.apply(SECRETS).split(" ", -1));
-        List<String> others = parts.stream().skip(2).toList();
-        hidden.removeAll(others);
-        Function<Collection<String>, String> digest =
-                keys -> digests.get(new Secrets(settings, (name, value) -> keys.contains(name)), begun.apply("runId"));
-        return !missing.isEmpty()
-                || (digest.apply(hidden).equals(parts.get(0))
-                        && (others.isEmpty() || digest.apply(others).equals(parts.get(1))));
+        // Then compare the digests. There are two if secrets were hidden later: the first for the settings that were
+        // hidden from the start, and the second for those whose names follow it.
+        List<String> storedDigestParts = List.of(runValue.apply(SECRETS).split(" ", -1));
+        List<String> namesHiddenLater = storedDigestParts.stream().skip(2).toList();
+        hiddenNames.removeAll(namesHiddenLater);
+        Function<Collection<String>, String> digestOf =
+                keys -> digests.get(new Secrets(settings, (name, value) -> keys.contains(name)), runValue.apply("runId"));
+        // Without its secrets the plan has no digest to compare, so the equal texts decide.
+        return !missingInPlan.isEmpty()
+                || (digestOf.apply(hiddenNames).equals(storedDigestParts.get(0))
+                        && (namesHiddenLater.isEmpty() || digestOf.apply(namesHiddenLater).equals(storedDigestParts.get(1))));
     }
 }

@@ -20,16 +20,21 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.apache.kafka.common.config.types.Password;
 
-/** The secret values among broker settings. */
+/**
+ * Finds the secret values among broker settings, such as passwords and JAAS configs, and keeps them out of all that is shown or stored:
+ * descriptions, saved plans, tickets, journals and messages. An instance holds the secrets of one set of settings, to remove them from
+ * other text or to digest them. The static methods recognize a secret by its key and value alone.
+ */
 public final class Secrets {
     /** Stands for a secret in texts and saved plans. */
     public static final String HIDDEN = Password.HIDDEN;
 
-    /** Replacing anything shorter would make messages unreadable. */
-    private static final int MIN_LENGTH = 4;
+    /** A shorter secret is not replaced in free text, because that would make messages unreadable. */
+    private static final int MIN_REDACTED_LENGTH = 4;
 
-    private static final int ITERATIONS = 210_000;
+    private static final int DIGEST_ITERATIONS = 210_000;
 
+    /** Matches {@code name=} before a value. The groups are the name and the first word of the value. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*=\\s*(?=(\\S+))");
 
     private final SortedMap<String, String> values = new TreeMap<>();
@@ -46,16 +51,17 @@ public final class Secrets {
         });
     }
 
-    /** A key may have the prefix of a role or a node. */
+    /** Whether a setting may hold a secret. The key may have the prefix of a role or a node, such as {@code broker/} or {@code 2/}. */
     public static boolean isSecret(String key, String value) {
         return SecretKeys.mayBeSecret(key.substring(key.indexOf('/') + 1), value);
     }
 
+    /** Whether the value is free text that brokers do not disclose, as for a plugin's key, and that does not look like a secret. */
     private static boolean isPluginText(String key, String value) {
         return SecretKeys.isUndisclosedText(key.substring(key.indexOf('/') + 1), value) && !isSecret(key, value);
     }
 
-    /** The warning for settings of plugins, which may hold a secret that does not look like one. */
+    /** The warning that values of plugins' settings are stored in plain text, although they may hold a secret; empty if there are none. */
     public static Optional<String> storedAsGiven(Map<String, String> settings) {
         return Optional.of(new Secrets(settings, Secrets::isPluginText).keys())
                 .filter(keys -> !keys.isEmpty())
@@ -64,7 +70,7 @@ public final class Secrets {
                         + " as given. A secret belongs in a config provider reference, such as ${file:PATH:KEY}");
     }
 
-    /** The settings as in the tickets of an earlier release, which also hid those of plugins. */
+    /** Like {@link #hide}, but also hides the values of plugins' settings, as an earlier release did. Its tickets must still match. */
     public static SortedMap<String, String> hideWithPlugins(Map<String, String> settings) {
         SortedMap<String, String> shown = hide(settings);
         shown.replaceAll((key, value) -> isPluginText(key, value) ? HIDDEN : value);
@@ -86,19 +92,25 @@ public final class Secrets {
         return values.isEmpty();
     }
 
-    /** The keys whose values a saved plan left out. */
+    /** The keys that have only the placeholder as their value, as in a plan that was saved and loaded again. */
     public List<String> missing() {
         return values.keySet().stream()
                 .filter(key -> HIDDEN.equals(values.get(key)))
                 .toList();
     }
 
-    /** For text from elsewhere, such as a broker's log or a command's error, which may quote a value or a part of a JAAS config. */
+    /**
+     * Hides these secrets in text from elsewhere, such as a broker's log or a command's error, which may quote a value or part of a JAAS
+     * config.
+     */
     public String redact(String text) {
-        return Redaction.hideSecrets(text, values.values(), MIN_LENGTH);
+        return Redaction.hideSecrets(text, values.values(), MIN_REDACTED_LENGTH);
     }
 
-    /** For a line that may show options or variables that no plan knows. A value may contain spaces, so the rest of the line goes too. */
+    /**
+     * Hides secrets that no plan knows in a line that may show options or variables, such as a line of a server log. A value may contain
+     * spaces, so everything after the first secret {@code name=} is hidden.
+     */
     public static String hideAssigned(String line) {
         String shown = ASSIGNMENT
                 .matcher(line)
@@ -112,18 +124,21 @@ public final class Secrets {
                 .replaceAll(option -> option.group().endsWith(HIDDEN) ? "$0" : HIDDEN);
     }
 
-    /** Hides whole values only. */
+    /** Hides the given values in a text. Unlike {@link #redact}, it does not look for parts of them. */
     public static String without(String text, Collection<String> secrets) {
-        return Redaction.hideValues(text, secrets, MIN_LENGTH);
+        return Redaction.hideValues(text, secrets, MIN_REDACTED_LENGTH);
     }
 
-    /** Tells a corrected password from the first one without storing either. Slow on purpose; empty without secrets. */
+    /**
+     * A salted hash of the secrets, by which a journal tells a corrected password from the first one without storing either. It is slow on
+     * purpose (PBKDF2). Returns an empty string if there are no secrets.
+     */
     public String digest(String salt) {
         if (values.isEmpty()) {
             return "";
         }
         PBEKeySpec spec = new PBEKeySpec(
-                values.toString().toCharArray(), ("run " + salt).getBytes(StandardCharsets.UTF_8), ITERATIONS, 256);
+                values.toString().toCharArray(), ("run " + salt).getBytes(StandardCharsets.UTF_8), DIGEST_ITERATIONS, 256);
         try {
             return HexFormat.of()
                     .formatHex(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")

@@ -12,7 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Recognizes a ZooKeeper, or a chroot, that is not the cluster's. In a wrong chroot every znode is missing, which looks clean. */
+/**
+ * Recognizes a ZooKeeper ensemble, or a chroot, that is not the cluster's. A migration checks this when it is observed for a plan, and
+ * again while it runs. In a wrong chroot every znode is missing, which looks like a cluster with no trace of a migration. In another
+ * cluster's ZooKeeper, the run would change that cluster's znodes.
+ */
 public final class ZooKeeperIdentity {
     private static final String REMEDY =
             ". Use the brokers' zookeeper.connect, including its chroot, to access ZooKeeper";
@@ -20,22 +24,25 @@ public final class ZooKeeperIdentity {
     private ZooKeeperIdentity() {}
 
     /**
-     * Returns why this is not the cluster's ZooKeeper. {@code candidates} reads the nodes that may be the active controller; it is
-     * called only if the cluster id cannot be read.
+     * Returns why this is not the cluster's ZooKeeper; empty if nothing shows that. The cluster id decides if it can be read. Only
+     * otherwise is the supplier called, which reads the nodes that may be the active controller.
      */
     public static Optional<String> mismatch(
-            ZooKeeperNodes zooKeeper, String clusterId, Supplier<Set<Integer>> candidates) {
-        Optional<String> found = zooKeeper.readClusterId();
-        if (found.isPresent()) {
-            return found.filter(id -> !id.equals(clusterId))
+            ZooKeeperNodes zooKeeper, String clusterId, Supplier<Set<Integer>> controllerCandidates) {
+        Optional<String> storedClusterId = zooKeeper.readClusterId();
+        if (storedClusterId.isPresent()) {
+            return storedClusterId.filter(id -> !id.equals(clusterId))
                     .map(id -> "/cluster/id in ZooKeeper is " + id + ", but the brokers belong to cluster " + clusterId
                             + REMEDY);
         }
+        // Without the cluster id, use weaker evidence: a cluster must use this path, and its controller must be one of
+        // ours.
         if (zooKeeper.read(Place.CONTROLLER_EPOCH).isEmpty()) {
             return Optional.of("ZooKeeper has no /controller_epoch, so no Kafka cluster uses this path" + REMEDY);
         }
-        // An election between the two reads of one comparison is no mismatch.
-        return otherController(zooKeeper, candidates).flatMap(first -> otherController(zooKeeper, candidates));
+        // Report only a mismatch that is found twice: an election between the two reads of one comparison looks like
+        // one.
+        return findUnexpectedController(zooKeeper, controllerCandidates).flatMap(first -> findUnexpectedController(zooKeeper, controllerCandidates));
     }
 
     /** The nodes that {@code /controller} may name: until a broker is in migration mode, only the one that the brokers report. */
@@ -49,8 +56,8 @@ public final class ZooKeeperIdentity {
         return nodes;
     }
 
-    private static Optional<String> otherController(ZooKeeperNodes zooKeeper, Supplier<Set<Integer>> candidates) {
-        Set<Integer> expected = candidates.get();
+    private static Optional<String> findUnexpectedController(ZooKeeperNodes zooKeeper, Supplier<Set<Integer>> controllerCandidates) {
+        Set<Integer> expected = controllerCandidates.get();
         return ZooKeeperTexts.controller(zooKeeper.read(Place.CONTROLLER).orElse("")).stream()
                 .filter(node -> !expected.contains(node))
                 .mapToObj(node ->
