@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The nodes of a cluster and what each does: who is registered as a broker, and who is in the quorum.
+ * The nodes of a cluster and the role of each: broker, controller or combined. The roles are derived from the registered brokers, the
+ * members of the metadata quorum and the controllers that the request names. The planner orders the restarts by these roles, and the
+ * preflight checks use them to find the nodes that a request restarts.
  *
  * @param roles roles by node id, in ascending order of ids
  */
@@ -30,24 +32,28 @@ record ClusterNodes(Map<Integer, NodeRole> roles) {
             roles.put(broker.nodeId(), NodeRole.BROKER);
         }
         Optional<MetadataQuorum> quorum = state.quorum().value();
-        quorum.ifPresent(found -> {
-            found.voters().stream().map(QuorumReplica::nodeId).forEach(node -> controller(roles, node));
-            // Every broker observes. Who observes and is no broker is a controller that does not vote.
-            found.observers().stream()
-                    .filter(observer -> isAlive(survey, found, observer))
+        quorum.ifPresent(observedQuorum -> {
+            observedQuorum.voters().stream().map(QuorumReplica::nodeId).forEach(node -> addControllerRole(roles, node));
+            // Dedicated brokers observe the quorum. An observer that is not a broker is a controller without a vote.
+            observedQuorum.observers().stream()
+                    .filter(observer -> isObserverAlive(survey, observedQuorum, observer))
                     .map(QuorumReplica::nodeId)
                     .forEach(node -> roles.putIfAbsent(node, NodeRole.CONTROLLER));
         });
-        namedControllers.forEach(node -> controller(roles, node));
+        namedControllers.forEach(node -> addControllerRole(roles, node));
         // Before Kafka 4.0 a broker that is down is not listed, so a combined node would look like a controller.
         if (roles.containsValue(NodeRole.CONTROLLER)) {
-            state.topics().orElse(Map.of()).values().forEach(topic -> combine(roles, topic));
+            state.topics().orElse(Map.of()).values().forEach(topic -> markReplicaHostsAsCombined(roles, topic));
         }
         return new ClusterNodes(roles);
     }
 
-    /** The leader lists an observer for five minutes after its last fetch, and a roll must not start a decommissioned broker again. */
-    private static boolean isAlive(UpgradeSurvey survey, MetadataQuorum quorum, QuorumReplica observer) {
+    /**
+     * Whether an observer of the quorum still runs. The lifecycle's status decides if it is known; otherwise the observer must be caught
+     * up. Being listed is not enough: the leader lists an observer for five minutes after its last fetch, and a roll must not start a
+     * decommissioned broker again.
+     */
+    private static boolean isObserverAlive(UpgradeSurvey survey, MetadataQuorum quorum, QuorumReplica observer) {
         NodeStatus status = survey.statuses().get(observer.nodeId());
         if (status != null && status.state() != ProcessState.UNKNOWN) {
             return !status.isStopped();
@@ -55,7 +61,8 @@ record ClusterNodes(Map<Integer, NodeRole> roles) {
         return quorum.isCaughtUp(observer, QuorumImpact.TOLERANCE);
     }
 
-    private static void combine(Map<Integer, NodeRole> roles, Topic topic) {
+    /** Changes the role of each controller that hosts a replica of the topic to combined. */
+    private static void markReplicaHostsAsCombined(Map<Integer, NodeRole> roles, Topic topic) {
         for (int index = 0; index < topic.partitionCount(); index++) {
             for (int position = 0; position < topic.replicationFactor(index); position++) {
                 roles.replace(topic.replica(index, position), NodeRole.CONTROLLER, NodeRole.COMBINED);
@@ -63,11 +70,12 @@ record ClusterNodes(Map<Integer, NodeRole> roles) {
         }
     }
 
-    private static void controller(Map<Integer, NodeRole> roles, int node) {
-        roles.merge(node, NodeRole.CONTROLLER, (was, is) -> was == NodeRole.CONTROLLER ? was : NodeRole.COMBINED);
+    /** Records that the node is a controller. If it is already known as a broker, it becomes a combined node. */
+    private static void addControllerRole(Map<Integer, NodeRole> roles, int node) {
+        roles.merge(node, NodeRole.CONTROLLER, (knownRole, addedRole) -> knownRole == NodeRole.CONTROLLER ? knownRole : NodeRole.COMBINED);
     }
 
-    /** Those that a request restarts. */
+    /** The ids of the nodes that the request restarts, in ascending order. */
     Set<Integer> restartedBy(UpgradeRequest request) {
         Set<Integer> restarted = new TreeSet<>(roles.keySet());
         restarted.removeIf(node -> !Changes.restarts(request, node, roles.getOrDefault(node, NodeRole.BROKER)));

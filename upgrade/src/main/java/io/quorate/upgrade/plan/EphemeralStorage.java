@@ -18,86 +18,104 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds what restarts discard because it is not on persistent storage. That is a loss only where no other node has a copy. */
+/**
+ * Finds the log dirs and metadata dirs that a restart discards because they are not on persistent storage, and decides whether data is lost
+ * with them. Data is lost only if no other node has a copy.
+ *
+ * <p>{@link NextStartChecks} creates it during the preflight checks, and reports the directories under {@code NEXT_START} and the losses
+ * under {@code DATA_LOSS}. Without it, a restart could delete the only copy of a partition or of the metadata without the operator's
+ * consent. The constructor does all the work.
+ */
 final class EphemeralStorage {
 
     private final ClusterState state;
     private final UpgradeRequest request;
 
     /** The replicas that each broker loses. */
-    private final Map<Integer, Set<TopicPartition>> discarded = new TreeMap<>();
+    private final Map<Integer, Set<TopicPartition>> discardedReplicas = new TreeMap<>();
 
-    private final Map<Integer, Set<String>> directories = new TreeMap<>();
-    private final Map<String, Set<String>> losses = new LinkedHashMap<>();
+    private final Map<Integer, Set<String>> discardedDirectories = new TreeMap<>();
+    private final Map<String, Set<String>> topicsByLoss = new LinkedHashMap<>();
 
     EphemeralStorage(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
         this.state = survey.state();
         this.request = request;
-        settings.nextStarts().forEach((node, next) -> {
+        settings.nextStarts().forEach((node, nextStart) -> {
             Optional<RestartedSettings.Broker> broker =
                     Optional.ofNullable(settings.brokers().get(node));
-            NextStart running = broker.filter(any -> survey.brokerSettings().containsKey(node))
-                    .map(read -> PendingEdits.startWith(PendingEdits.loaded(read.before(), PendingEdits.KEYS)))
-                    .orElse(next);
+            // The directories that the node uses at present. They come from the settings that the broker reports;
+            // without these, they are taken to be those of the next start.
+            NextStart runningConfig = broker.filter(any -> survey.brokerSettings().containsKey(node))
+                    .map(brokerSettings -> PendingEdits.startWith(PendingEdits.loaded(brokerSettings.before(), PendingEdits.KEYS)))
+                    .orElse(nextStart);
             if (broker.isPresent()) {
-                replicas(node, next, running);
+                recordEphemeralLogDirs(node, nextStart, runningConfig);
             }
             if (settings.roles().getOrDefault(node, NodeRole.BROKER).isController()) {
-                PendingEdits.metadataDir(running).filter(next::isEphemeral).ifPresent(dir -> metadata(node, dir));
+                PendingEdits.metadataDir(runningConfig).filter(nextStart::isEphemeral).ifPresent(dir -> recordEphemeralMetadataDir(node, dir));
             }
         });
-        discarded.forEach((node, replicas) -> replicas.stream()
+        discardedReplicas.forEach((node, replicas) -> replicas.stream()
                 .filter(replica -> !hasOtherCopy(node, replica))
-                .forEach(replica -> losses.computeIfAbsent(
+                .forEach(replica -> topicsByLoss.computeIfAbsent(
                                 "the restart of broker " + node + " discards the only copy of its records",
                                 any -> new TreeSet<>())
                         .add(replica.topic())));
     }
 
-    /** The directories that each node loses. */
+    /** The directories that each node loses in its restart, by node id, whether or not their data has another copy. */
     Map<Integer, Set<String>> directories() {
-        return directories;
+        return discardedDirectories;
     }
 
-    /** The topics of each sentence. */
+    /** The data that has no other copy. Each key is a sentence that describes a loss, and its value is the affected topics. */
     Map<String, Set<String>> losses() {
-        return losses;
+        return topicsByLoss;
     }
 
-    private void replicas(int node, NextStart next, NextStart running) {
-        List<LogDir> reported = state.logDirs().orElse(Map.of()).get(node);
-        if (reported == null) {
-            PendingEdits.logDirs(running).stream()
-                    .filter(next::isEphemeral)
-                    .forEach(dir -> discard(node, dir, assignedTo(node)));
+    /** Records the broker's log dirs that do not survive its restart, and the replicas in them. */
+    private void recordEphemeralLogDirs(int node, NextStart nextStart, NextStart runningConfig) {
+        List<LogDir> reportedDirs = state.logDirs().orElse(Map.of()).get(node);
+        if (reportedDirs == null) {
+            // The log dirs were not observed, so assume that a configured dir which is ephemeral holds every replica
+            // of the broker.
+            PendingEdits.logDirs(runningConfig).stream()
+                    .filter(nextStart::isEphemeral)
+                    .forEach(dir -> recordDiscarded(node, dir, replicasAssignedTo(node)));
         } else {
-            reported.stream()
-                    .filter(dir -> next.isEphemeral(dir.path()))
-                    .forEach(dir -> discard(
+            reportedDirs.stream()
+                    .filter(dir -> nextStart.isEphemeral(dir.path()))
+                    .forEach(dir -> recordDiscarded(
                             node,
                             dir.path(),
                             dir.problem().isPresent()
-                                    // A failed log dir reports nothing, so it has the replicas that no other reports.
-                                    ? assignedTo(node).filter(replica -> reported.stream()
+                                    // A failed log dir reports no replicas, so it is taken to hold those that no other
+                                    // dir reports.
+                                    ? replicasAssignedTo(node).filter(replica -> reportedDirs.stream()
                                             .noneMatch(other -> other.sizes().containsKey(replica)))
+                                    // An empty replica has no records to lose.
                                     : dir.sizes().entrySet().stream()
                                             .filter(size -> size.getValue() > 0)
                                             .map(Map.Entry::getKey)));
         }
     }
 
-    private Stream<TopicPartition> assignedTo(int node) {
+    private Stream<TopicPartition> replicasAssignedTo(int node) {
         return state.topics().orElse(Map.of()).values().stream().flatMap(topic -> topic.partitions().stream()
                 .filter(partition -> partition.replicas().contains(node))
                 .map(partition -> topic.topicPartition(partition.index())));
     }
 
-    private void discard(int node, String directory, Stream<TopicPartition> replicas) {
-        directories.computeIfAbsent(node, any -> new TreeSet<>()).add(directory);
-        replicas.forEach(discarded.computeIfAbsent(node, any -> new HashSet<>())::add);
+    private void recordDiscarded(int node, String directory, Stream<TopicPartition> replicas) {
+        discardedDirectories.computeIfAbsent(node, any -> new TreeSet<>()).add(directory);
+        replicas.forEach(discardedReplicas.computeIfAbsent(node, any -> new HashSet<>())::add);
     }
 
-    /** A broker that loses its replica too still counts, because it copies it back, unless both may be down together. */
+    /**
+     * Whether another in-sync replica keeps the partition's records while this broker restarts. A replica that is ephemeral too still
+     * counts, because the restarted broker copies the records back before the other one stops. It does not count if the request allows both
+     * brokers to be down together.
+     */
     private boolean hasOtherCopy(int node, TopicPartition replica) {
         boolean mayStopTogether = request.parallelism().maxNodes() > 1
                 && (request.policy().level() == SafetyLevel.NONE
@@ -107,20 +125,22 @@ final class EphemeralStorage {
                 .map(topic -> topic.partitions().get(replica.partition()).isr().stream()
                         .anyMatch(other -> other != node
                                 && !(mayStopTogether
-                                        && discarded
+                                        && discardedReplicas
                                                 .getOrDefault(other, Set.of())
                                                 .contains(replica))))
-                // The topic is deleted, unless it may be hidden.
+                // The partition is not listed. It was deleted, so nothing is lost, unless the list of topics may be
+                // incomplete.
                 .orElseGet(() -> InheritedConfigs.unseen(state).isEmpty());
     }
 
-    private void metadata(int node, String directory) {
-        discard(node, directory, Stream.empty());
+    /** Records that a controller loses its metadata dir. If no other voter is caught up, that is a loss which affects every topic. */
+    private void recordEphemeralMetadataDir(int node, String directory) {
+        recordDiscarded(node, directory, Stream.empty());
         boolean hasOtherCopy = state.quorum().value().stream().anyMatch(quorum -> quorum.voters().stream()
                 .anyMatch(voter -> voter.nodeId() != node && quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)));
         if (!hasOtherCopy) {
             Set<String> topics = state.topics().orElse(Map.of()).keySet();
-            losses.put(
+            topicsByLoss.put(
                     "the restart of controller " + node + " discards the only copy of the metadata",
                     new TreeSet<>(topics.isEmpty() ? Set.of("__cluster_metadata") : topics));
         }

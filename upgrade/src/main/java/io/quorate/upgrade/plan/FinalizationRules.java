@@ -23,11 +23,15 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Which levels are finalized, one by one, once every node runs the target: {@code metadata.version} first, what depends on
- * it next, what must be asked for last.
+ * Decides which feature levels the finalization of a KRaft upgrade raises, in which order, and whether each step can be undone.
+ * {@code metadata.version} comes first, because other features require a minimum level of it. The features that the target release enables
+ * by default follow, and those that the request opts in to come last.
+ *
+ * <p>The planner calls it for an upgrade of a KRaft cluster. The steps are carried out later, one by one, once every node runs the target
+ * release. The first irreversible step is the plan's point of no return.
  */
 final class FinalizationRules {
-    private static final ReleaseLine KRAFT_VERSION_AT_RUN_TIME = new ReleaseLine(4, 1);
+    private static final ReleaseLine FIRST_LINE_THAT_RAISES_KRAFT_VERSION = new ReleaseLine(4, 1);
 
     private final ReleaseTable table;
 
@@ -35,44 +39,54 @@ final class FinalizationRules {
         this.table = table;
     }
 
-    List<FinalizationStep> steps(Map<String, Integer> finalized, KafkaVersion target, Set<String> onRequest) {
-        ReleaseFacts facts = table.release(target.line()).orElseThrow();
+    /**
+     * Returns the steps of the finalization, in order. A step only ever raises a level.
+     *
+     * @param finalized the levels that are finalized at present, by feature
+     * @param target the target release, which must be in the table
+     * @param requestedFeatures the opt-in features that the request names
+     */
+    List<FinalizationStep> steps(Map<String, Integer> finalized, KafkaVersion target, Set<String> requestedFeatures) {
+        ReleaseFacts targetFacts = table.release(target.line()).orElseThrow();
         int metadataBefore = finalized.getOrDefault(ReleaseTable.METADATA_VERSION, 0);
-        int metadataAfter = Math.max(metadataBefore, facts.maxMetadataVersion().orElse(0));
+        int metadataAfter = Math.max(metadataBefore, targetFacts.maxMetadataVersion().orElse(0));
         List<FinalizationStep> steps = new ArrayList<>();
         if (metadataAfter > metadataBefore) {
-            steps.add(metadataVersion(metadataBefore, metadataAfter));
+            steps.add(metadataVersionStep(metadataBefore, metadataAfter));
         }
-        wanted(facts, metadataAfter, onRequest).forEach((feature, level) -> {
-            int before = finalized.getOrDefault(feature, 0);
-            if (level.level() > before) {
-                boolean forEver = level.handling() == Handling.ON_REQUEST_IRREVERSIBLE;
+        selectFeatureLevels(targetFacts, metadataAfter, requestedFeatures).forEach((feature, level) -> {
+            int oldLevel = finalized.getOrDefault(feature, 0);
+            if (level.level() > oldLevel) {
+                boolean isIrreversible = level.handling() == Handling.ON_REQUEST_IRREVERSIBLE;
                 steps.add(new FinalizationStep(
                         feature,
-                        before,
+                        oldLevel,
                         level.level(),
-                        forEver ? Reversibility.IRREVERSIBLE : Reversibility.REVERSIBLE,
+                        isIrreversible ? Reversibility.IRREVERSIBLE : Reversibility.REVERSIBLE,
                         level.note()));
             }
         });
         return steps;
     }
 
-    /** Names each feature that was asked for, and that the steps leave off or below a level that only the brokers know. */
-    List<String> omitted(Set<String> onRequest, List<FinalizationStep> steps, ClusterFeatures cluster) {
-        Map<String, Integer> after = new HashMap<>(cluster.finalized());
-        steps.forEach(step -> after.put(step.feature(), step.toLevel()));
+    /**
+     * Returns a warning for each requested feature that the steps do not fully enable: either the brokers support a higher level than the
+     * release table knows, or the feature stays at level 0.
+     */
+    List<String> omitted(Set<String> requestedFeatures, List<FinalizationStep> steps, ClusterFeatures clusterFeatures) {
+        Map<String, Integer> levelsAfterSteps = new HashMap<>(clusterFeatures.finalized());
+        steps.forEach(step -> levelsAfterSteps.put(step.feature(), step.toLevel()));
         List<String> omitted = new ArrayList<>();
-        for (String feature : new TreeSet<>(onRequest)) {
-            int level = after.getOrDefault(feature, 0);
-            int known = NewerRelease.newest(table).maxLevel(feature);
-            VersionRange supported = cluster.supported().get(feature);
-            if (supported != null && supported.max() > Math.max(level, known)) {
+        for (String feature : new TreeSet<>(requestedFeatures)) {
+            int level = levelsAfterSteps.getOrDefault(feature, 0);
+            int highestKnownLevel = NewerRelease.newest(table).maxLevel(feature);
+            VersionRange supported = clusterFeatures.supported().get(feature);
+            if (supported != null && supported.max() > Math.max(level, highestKnownLevel)) {
                 omitted.add(feature + " will not be raised to " + supported.max()
                         + ": Quorate has no data for that level. Use kafka-features.sh");
             } else if (level == 0) {
                 omitted.add(feature + " will not be finalized: "
-                        + (known == 0
+                        + (highestKnownLevel == 0
                                 ? "Quorate has no data for it, and the brokers do not report it. Check the name"
                                 : "that needs an upgrade of a KRaft cluster to a release that can enable it"));
             }
@@ -80,9 +94,12 @@ final class FinalizationRules {
         return omitted;
     }
 
-    /** The levels above {@code before}, up to {@code after}, that are known to change the metadata format. */
-    List<String> formatChanges(int before, int after) {
-        return IntStream.rangeClosed(before + 1, after)
+    /**
+     * Names the levels of {@code metadata.version} above {@code oldLevel}, up to and including {@code newLevel}, that are known to change
+     * the metadata format.
+     */
+    List<String> formatChanges(int oldLevel, int newLevel) {
+        return IntStream.rangeClosed(oldLevel + 1, newLevel)
                 .mapToObj(table::metadataVersion)
                 .flatMap(Optional::stream)
                 .filter(MetadataVersion::changesMetadata)
@@ -90,45 +107,48 @@ final class FinalizationRules {
                 .toList();
     }
 
-    private FinalizationStep metadataVersion(int before, int after) {
-        boolean reversible = table.canLowerMetadataVersion(after, before);
-        List<String> crossed = formatChanges(before, after);
-        String format = crossed.isEmpty()
+    private FinalizationStep metadataVersionStep(int oldLevel, int newLevel) {
+        boolean reversible = table.canLowerMetadataVersion(newLevel, oldLevel);
+        List<String> formatChanges = formatChanges(oldLevel, newLevel);
+        String whyIrreversible = formatChanges.isEmpty()
                 ? "; Quorate has no data on whether the metadata format changes, so it treats this as irreversible"
-                : "; older releases cannot read the metadata format of " + Text.and(crossed);
+                : "; older releases cannot read the metadata format of " + Text.and(formatChanges);
         return new FinalizationStep(
                 ReleaseTable.METADATA_VERSION,
-                before,
-                after,
+                oldLevel,
+                newLevel,
                 reversible ? Reversibility.REVERSIBLE : Reversibility.IRREVERSIBLE,
-                name(before) + " to " + name(after) + (reversible ? ", with no metadata format change" : format));
+                metadataVersionName(oldLevel) + " to " + metadataVersionName(newLevel) + (reversible ? ", with no metadata format change" : whyIrreversible));
     }
 
-    private String name(int level) {
+    private String metadataVersionName(int level) {
         return table.metadataVersion(level).map(MetadataVersion::name).orElse("level " + level);
     }
 
-    /** The highest level of each feature that the target knows and that is wanted: usual ones first. */
-    private Map<String, FeatureLevel> wanted(ReleaseFacts facts, int metadataVersion, Set<String> onRequest) {
-        Map<String, FeatureLevel> usual = new LinkedHashMap<>();
-        Map<String, FeatureLevel> asked = new LinkedHashMap<>();
+    /**
+     * Selects the highest level to enable of each feature other than {@code metadata.version}. The target release must support the level,
+     * and the given {@code metadata.version} must allow it. Features that are enabled by default come before those that are only requested.
+     */
+    private Map<String, FeatureLevel> selectFeatureLevels(ReleaseFacts targetFacts, int metadataVersion, Set<String> requestedFeatures) {
+        Map<String, FeatureLevel> selected = new LinkedHashMap<>();
+        Map<String, FeatureLevel> requestedLevels = new LinkedHashMap<>();
         for (FeatureLevel level : table.features()) {
-            if (facts.maxLevel(level.feature()) < level.level() || metadataVersion < level.needs()) {
+            if (targetFacts.maxLevel(level.feature()) < level.level() || metadataVersion < level.needs()) {
                 continue;
             }
-            if (onRequest.contains(level.feature()) && mayAtRunTime(level, facts)) {
-                asked.put(level.feature(), level);
+            if (requestedFeatures.contains(level.feature()) && canBeRaisedOnRunningCluster(level, targetFacts)) {
+                requestedLevels.put(level.feature(), level);
             } else if (level.handling() == Handling.USUAL && metadataVersion >= level.defaultFrom()) {
-                usual.put(level.feature(), level);
+                selected.put(level.feature(), level);
             }
         }
-        usual.putAll(asked);
-        return usual;
+        selected.putAll(requestedLevels);
+        return selected;
     }
 
     /** Before 4.1 the update of kraft.version is accepted and does nothing (KAFKA-18979). */
-    private static boolean mayAtRunTime(FeatureLevel level, ReleaseFacts facts) {
+    private static boolean canBeRaisedOnRunningCluster(FeatureLevel level, ReleaseFacts targetFacts) {
         return !level.feature().equals(ReleaseTable.KRAFT_VERSION)
-                || facts.line().isAtLeast(KRAFT_VERSION_AT_RUN_TIME);
+                || targetFacts.line().isAtLeast(FIRST_LINE_THAT_RAISES_KRAFT_VERSION);
     }
 }

@@ -12,74 +12,86 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Collects what the checks find, and remembers what was overridden. */
+/**
+ * Collects the findings of one pass of the preflight checks, and builds the report from them. {@link Preflight} creates it and hands it to
+ * each group of checks.
+ *
+ * <p>A finding has the check, a severity, one line for each observation, and a remedy. A failed finding also carries the reason with which
+ * the request overrides its check, if there is one.
+ */
 final class Findings {
-    /** Enough to act on; a cluster with a million partitions can have as many things to say. */
-    private static final int KEPT = 200;
+    /** Enough lines to act on. Without a limit, a cluster with a million partitions could produce a million lines. */
+    private static final int MAX_LINES = 200;
 
     private final Map<PreflightCheck, String> overrides;
-    private final List<PreflightFinding> all = new ArrayList<>();
+    private final List<PreflightFinding> findings = new ArrayList<>();
 
     Findings(Map<PreflightCheck, String> overrides) {
         this.overrides = overrides;
     }
 
-    void passed(PreflightCheck check, String... saw) {
-        all.add(new PreflightFinding(check, Severity.PASSED, List.of(saw), "", Optional.empty()));
+    void passed(PreflightCheck check, String... observations) {
+        findings.add(new PreflightFinding(check, Severity.PASSED, List.of(observations), "", Optional.empty()));
     }
 
-    /** Passes, and shows what is also true of a sound cluster. */
-    void note(PreflightCheck check, List<String> saw, String advice) {
-        all.add(new PreflightFinding(check, Severity.PASSED, kept(check, saw), advice, Optional.empty()));
+    /** Adds a passed finding with remarks that also hold for a healthy cluster, and therefore deserve no warning. */
+    void note(PreflightCheck check, List<String> observations, String advice) {
+        findings.add(new PreflightFinding(check, Severity.PASSED, limitLines(check, observations), advice, Optional.empty()));
     }
 
-    void warning(PreflightCheck check, List<String> saw, String remedy) {
-        all.add(new PreflightFinding(check, Severity.WARNING, kept(check, saw), remedy, Optional.empty()));
+    void warning(PreflightCheck check, List<String> observations, String remedy) {
+        findings.add(new PreflightFinding(check, Severity.WARNING, limitLines(check, observations), remedy, Optional.empty()));
     }
 
-    void failed(PreflightCheck check, List<String> saw, String remedy) {
-        all.add(new PreflightFinding(
-                check, Severity.FAILED, kept(check, saw), remedy, Optional.ofNullable(overrides.get(check))));
+    /** Adds a finding that blocks the plan unless the request overrides the check. */
+    void failed(PreflightCheck check, List<String> observations, String remedy) {
+        findings.add(new PreflightFinding(
+                check, Severity.FAILED, limitLines(check, observations), remedy, Optional.ofNullable(overrides.get(check))));
     }
 
-    void impossible(PreflightCheck check, List<String> saw, String remedy) {
-        all.add(new PreflightFinding(check, Severity.IMPOSSIBLE, kept(check, saw), remedy, Optional.empty()));
+    /** Adds a finding that blocks the plan and cannot be overridden. */
+    void impossible(PreflightCheck check, List<String> observations, String remedy) {
+        findings.add(new PreflightFinding(check, Severity.IMPOSSIBLE, limitLines(check, observations), remedy, Optional.empty()));
     }
 
-    /** Fails if there is something to say, and passes if there is nothing. */
-    void failedIfAny(PreflightCheck check, List<String> saw, String remedy) {
-        if (saw.isEmpty()) {
+    /** Adds a failed finding if there are observations, and otherwise a passed one. */
+    void failedIfAny(PreflightCheck check, List<String> observations, String remedy) {
+        if (observations.isEmpty()) {
             passed(check);
         } else {
-            failed(check, saw, remedy);
+            failed(check, observations, remedy);
         }
     }
 
-    /** Warns if there is something to say, and passes if there is nothing. */
-    void warningIfAny(PreflightCheck check, List<String> saw, String remedy) {
-        if (saw.isEmpty()) {
+    /** Adds a warning if there are observations, and otherwise a passed finding. */
+    void warningIfAny(PreflightCheck check, List<String> observations, String remedy) {
+        if (observations.isEmpty()) {
             passed(check);
         } else {
-            warning(check, saw, remedy);
+            warning(check, observations, remedy);
         }
     }
 
-    /** What could not be seen of a section, in words. */
+    /** Returns a "could not read ..." line for each gap of an observed section; none if the section is complete. */
     static List<String> unseen(Observed<?> section) {
-        List<String> words = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
         for (Gap gap : section.gaps()) {
-            words.add(Reasons.concat("could not read ", gap.describe()));
+            lines.add(Reasons.concat("could not read ", gap.describe()));
         }
-        return words;
+        return lines;
     }
 
-    /** Stored facts derive from the kept lines of {@code DATA_LOSS}, each of which lists all its topics. */
-    private static List<String> kept(PreflightCheck check, List<String> saw) {
-        return Victims.areNamedBy(check) && check != PreflightCheck.DATA_LOSS ? saw : Text.lines(saw, KEPT, "");
+    /**
+     * Cuts the observations off after {@link #MAX_LINES} lines, except for the checks that name topics at risk, because an approver must see all
+     * of those. {@code DATA_LOSS} is cut off nevertheless: the stored facts of a plan derive from its remaining lines, each of which lists
+     * all its topics.
+     */
+    private static List<String> limitLines(PreflightCheck check, List<String> observations) {
+        return Victims.areNamedBy(check) && check != PreflightCheck.DATA_LOSS ? observations : Text.lines(observations, MAX_LINES, "");
     }
 
     PreflightReport report() {
-        return new PreflightReport(all.stream()
+        return new PreflightReport(findings.stream()
                 .sorted(java.util.Comparator.comparing(PreflightFinding::check))
                 .toList());
     }

@@ -19,14 +19,24 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Checks, before any node is stopped, that the lifecycle can read the status of each one, restart it, and give it the target and the settings. */
+/**
+ * The {@code HOSTS} check: can the lifecycle read the status of every node, restart the nodes, install the target release and change the
+ * settings? {@link Preflight} runs it for every plan, on what the survey has read from the hosts. Without it, a run would notice such a
+ * problem only when it reaches that node, in the middle of a roll.
+ *
+ * <p>A known problem fails the check. Something that could not be checked is only a warning.
+ */
 final class HostChecks {
     private final UpgradeSurvey survey;
     private final UpgradeRequest request;
-    private final List<String> unreadable = new ArrayList<>();
-    private final List<String> missing = new ArrayList<>();
-    private final List<String> unchecked = new ArrayList<>();
-    private final List<String> unsupported = new ArrayList<>();
+    /** Nodes whose status is unknown, or contradicts what the cluster reports. */
+    private final List<String> statusProblems = new ArrayList<>();
+    /** Nodes on which the target release cannot be installed. */
+    private final List<String> releaseProblems = new ArrayList<>();
+    /** What could not be checked, and the warnings of the lifecycle. These are reported only if the check does not fail. */
+    private final List<String> warnings = new ArrayList<>();
+    /** Hosts whose set-up does not allow a safe restart, or the change of a setting. */
+    private final List<String> setupProblems = new ArrayList<>();
 
     HostChecks(UpgradeSurvey survey, UpgradeRequest request) {
         this.survey = survey;
@@ -44,81 +54,83 @@ final class HostChecks {
         Map<Integer, NodeRole> roles =
                 ClusterNodes.of(survey, request.controllers()).roles();
         for (int node : new TreeSet<>(survey.versions().keySet())) {
-            status(node);
+            addStatusProblems(node);
             if (Changes.restarts(request, node, roles.getOrDefault(node, NodeRole.CONTROLLER))) {
-                limits(node, Changes.of(request, node, roles.getOrDefault(node, NodeRole.CONTROLLER)));
+                addSetupProblems(node, Changes.of(request, node, roles.getOrDefault(node, NodeRole.CONTROLLER)));
             }
-            request.target().ifPresent(target -> release(node, target));
+            request.target().ifPresent(target -> addReleaseProblems(node, target));
         }
         List<String> remedies = new ArrayList<>();
-        if (!missing.isEmpty()) {
+        if (!releaseProblems.isEmpty()) {
             remedies.add("Make the release available on these hosts.");
         }
-        if (!unreadable.isEmpty()) {
+        if (!statusProblems.isEmpty()) {
             remedies.add(
                     "Make sure that the lifecycle has the right host for every node, and can read the status there.");
         }
-        if (!unsupported.isEmpty()) {
+        if (!setupProblems.isEmpty()) {
             remedies.add("Change the set-up of these hosts as described.");
         }
         if (!remedies.isEmpty()) {
             findings.failed(
                     PreflightCheck.HOSTS,
-                    Stream.of(missing, unreadable, unsupported)
+                    Stream.of(releaseProblems, statusProblems, setupProblems)
                             .flatMap(List::stream)
                             .toList(),
                     String.join(" ", remedies) + " Then plan again.");
         } else {
             findings.warningIfAny(
                     PreflightCheck.HOSTS,
-                    unchecked,
+                    warnings,
                     "Check these hosts manually: otherwise a problem is only noticed when its node is restarted.");
         }
     }
 
-    private void status(int node) {
+    private void addStatusProblems(int node) {
         NodeStatus status = survey.statuses().get(node);
         if (status == null) {
-            unchecked.add("the status of node " + node + " was not read");
+            warnings.add("the status of node " + node + " was not read");
         } else if (status.state() == ProcessState.UNKNOWN) {
-            unreadable.add("the status of node " + node + " is unknown"
-                    + status.lastError().map(why -> ": " + why).orElse(""));
+            statusProblems.add("the status of node " + node + " is unknown"
+                    + status.lastError().map(reason -> ": " + reason).orElse(""));
         } else if (status.isStopped()
                 && survey.state().broker(node).filter(Broker::isOnline).isPresent()) {
-            unreadable.add("broker " + node + " is online, but the lifecycle reports it as stopped");
+            statusProblems.add("broker " + node + " is online, but the lifecycle reports it as stopped");
         }
     }
 
-    private void limits(int node, ConfigChange change) {
-        Observed<HostLimits> read = survey.hostLimits().getOrDefault(node, Observed.present(HostLimits.NONE));
-        unchecked.addAll(Findings.unseen(read));
-        HostLimits limits = read.orElse(HostLimits.NONE);
-        limits.warnings().forEach(why -> unchecked.add("node " + node + ": " + why));
-        limits.obstacles().forEach(why -> unsupported.add("node " + node + " cannot be restarted safely: " + why));
-        Set<String> keys = Changes.keys(change);
+    private void addSetupProblems(int node, ConfigChange change) {
+        Observed<HostLimits> observedLimits = survey.hostLimits().getOrDefault(node, Observed.present(HostLimits.NONE));
+        warnings.addAll(Findings.unseen(observedLimits));
+        HostLimits limits = observedLimits.orElse(HostLimits.NONE);
+        limits.warnings().forEach(reason -> warnings.add("node " + node + ": " + reason));
+        limits.obstacles().forEach(reason -> setupProblems.add("node " + node + " cannot be restarted safely: " + reason));
+        Set<String> changedKeys = Changes.keys(change);
         if (survey.era() == Era.ZOOKEEPER
-                && request.target().filter(target -> changesLine(node, target)).isPresent()) {
-            keys.add("inter.broker.protocol.version");
+                && request.target().filter(target -> mayChangeMinorRelease(node, target)).isPresent()) {
+            // With ZooKeeper, the plan itself sets and removes this key when the minor release changes.
+            changedKeys.add("inter.broker.protocol.version");
         }
-        for (String key : keys) {
+        for (String key : changedKeys) {
             limits.settingObstacle(key)
-                    .ifPresent(why -> unsupported.add(key + " cannot be changed on node " + node + ": " + why));
+                    .ifPresent(reason -> setupProblems.add(key + " cannot be changed on node " + node + ": " + reason));
         }
     }
 
-    private boolean changesLine(int node, KafkaVersion target) {
+    /** Whether the target is another minor release than the one that the node runs, or that one is unknown. */
+    private boolean mayChangeMinorRelease(int node, KafkaVersion target) {
         DetectedVersion version = survey.versions().get(node);
         return version == null || !version.line().equals(Optional.of(target.line()));
     }
 
-    private void release(int node, KafkaVersion target) {
+    private void addReleaseProblems(int node, KafkaVersion target) {
         Observed<Optional<String>> obstacle = survey.installObstacles().get(node);
         if (obstacle == null) {
-            unchecked.add("release " + target + " on node " + node + " was not checked");
+            warnings.add("release " + target + " on node " + node + " was not checked");
             return;
         }
-        unchecked.addAll(Findings.unseen(obstacle));
+        warnings.addAll(Findings.unseen(obstacle));
         obstacle.orElse(Optional.empty())
-                .ifPresent(why -> missing.add(target + " cannot be installed on node " + node + ": " + why));
+                .ifPresent(reason -> releaseProblems.add(target + " cannot be installed on node " + node + ": " + reason));
     }
 }

@@ -19,15 +19,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Is the cluster on its way from ZooKeeper to KRaft? Until that is finalized no release may change, and 4.x less than any:
- * its controllers start in dual write, and silently stop to write to ZooKeeper, so that nothing leads back any more.
+ * The {@code MIGRATION} check: is the cluster in the middle of a migration from ZooKeeper to KRaft? No node may change its release until
+ * the migration is finalized or rolled back. An upgrade to 4.x is the worst case: its controllers start in dual write but silently stop
+ * writing to ZooKeeper, so the migration can no longer be rolled back.
+ *
+ * <p>{@link Preflight} runs the check for every plan. The planner also asks this class before it looks for an upgrade path, and
+ * {@link Overrides} asks it before it accepts an override of the check.
  */
 final class MigrationCheck {
-    private static final String FLAG = "zookeeper.metadata.migration.enable";
-    private static final ReleaseLine FOUR = new ReleaseLine(4, 0);
+    private static final String MIGRATION_ENABLE_KEY = "zookeeper.metadata.migration.enable";
+    private static final ReleaseLine KAFKA_4 = new ReleaseLine(4, 0);
 
-    /** {@code metadata.version} 3.4-IV0, the first that a migration can end with. */
-    private static final int FIRST = 8;
+    /** The level of {@code metadata.version} 3.4-IV0. A cluster at a lower level cannot have come from a migration. */
+    private static final int MIN_MIGRATION_METADATA_VERSION = 8;
 
     private final UpgradeSurvey survey;
     private final Optional<KafkaVersion> target;
@@ -37,83 +41,97 @@ final class MigrationCheck {
         this.target = target;
     }
 
-    /** Why there is no way to the target at all, whatever the release tables say. */
+    /**
+     * Returns a forbidden path if a KRaft cluster is to go to 4.0 or later during a migration. It takes precedence over the release table.
+     */
     Optional<UpgradePath> closed() {
-        return leaves() && survey.era() == Era.KRAFT && !signs().isEmpty()
+        return targetsKafka4OrLater() && survey.era() == Era.KRAFT && !describeMigratingNodes().isEmpty()
                 ? Optional.of(new UpgradePath.Forbidden(
                         "a migration from ZooKeeper to KRaft is in progress. Finalize it and plan again."))
                 : Optional.empty();
     }
 
     boolean isInProgress() {
-        return !signs().isEmpty();
+        return !describeMigratingNodes().isEmpty();
     }
 
-    private boolean leaves() {
-        return target.map(to -> to.line().isAtLeast(FOUR)).orElse(false);
+    private boolean targetsKafka4OrLater() {
+        return target.map(to -> to.line().isAtLeast(KAFKA_4)).orElse(false);
     }
 
     void check(Findings findings) {
-        boolean leaves = leaves();
-        List<String> saw = signs();
+        boolean targetsKafka4OrLater = targetsKafka4OrLater();
+        List<String> migratingNodes = describeMigratingNodes();
         if (target.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.MIGRATION, saw, "Restart nodes only between migration steps.");
-        } else if (!saw.isEmpty()) {
+            // A restart changes no release, so a migration in progress is only a warning.
+            findings.warningIfAny(PreflightCheck.MIGRATION, migratingNodes, "Restart nodes only between migration steps.");
+        } else if (!migratingNodes.isEmpty()) {
+            // An upgrade during a migration fails the check. For a target of 4.0 or later, no override is possible.
             String remedy = "Finalize the migration or roll it back first: until"
                     + " then, all nodes must stay on the same release.";
-            if (leaves) {
-                findings.impossible(PreflightCheck.MIGRATION, saw, remedy);
+            if (targetsKafka4OrLater) {
+                findings.impossible(PreflightCheck.MIGRATION, migratingNodes, remedy);
             } else {
-                findings.failed(PreflightCheck.MIGRATION, saw, remedy);
+                findings.failed(PreflightCheck.MIGRATION, migratingNodes, remedy);
             }
-        } else if (leaves && mayHideOne()) {
-            unseen(findings);
+        } else if (targetsKafka4OrLater && mayHaveUndetectedMigration()) {
+            // Nothing shows a migration, but that is certain only if every controller has answered.
+            checkControllersWereRead(findings);
         } else {
             findings.passed(PreflightCheck.MIGRATION);
         }
     }
 
-    private List<String> signs() {
-        List<String> saw = new ArrayList<>();
+    /** Describes the brokers and controllers that run with the migration enabled; empty if none is known to. */
+    private List<String> describeMigratingNodes() {
+        List<String> migratingNodes = new ArrayList<>();
         Map<Integer, ConfigSet> brokers =
                 new TreeMap<>(survey.state().brokerConfigs().orElse(Map.of()));
         brokers.forEach((node, configs) -> {
-            if (configs.value(FLAG).orElse("false").equals("true")) {
-                saw.add("broker " + node + " has " + FLAG + "=true: the migration to KRaft is in progress");
+            if (configs.value(MIGRATION_ENABLE_KEY).orElse("false").equals("true")) {
+                migratingNodes.add("broker " + node + " has " + MIGRATION_ENABLE_KEY + "=true: the migration to KRaft is in progress");
             }
         });
         Set<Integer> controllers = new TreeSet<>(survey.migratingControllers().orElse(Set.of()));
         if (!controllers.isEmpty()) {
-            saw.add("controllers " + controllers + " run with " + FLAG
+            migratingNodes.add("controllers " + controllers + " run with " + MIGRATION_ENABLE_KEY
                     + "=true: the migration to KRaft is not finalized, and metadata is still written to ZooKeeper");
         }
-        return saw;
+        return migratingNodes;
     }
 
-    /** Brokers in KRaft mode look the same before and after the end; only controllers know. */
-    private boolean mayHideOne() {
-        boolean isBefore = survey.versions().values().stream()
+    /**
+     * Whether a migration could be in progress although no broker shows it. Brokers in KRaft mode look the same before and after the
+     * finalization of a migration; only the controllers know. It is ruled out if every node runs 4.0 or later, or if
+     * {@code metadata.version} is too low.
+     */
+    private boolean mayHaveUndetectedMigration() {
+        boolean mayHaveNodeBelowKafka4 = survey.versions().values().stream()
                 .map(DetectedVersion::line)
-                .anyMatch(line -> line.isEmpty() || !line.get().isAtLeast(FOUR));
-        int level = survey.state()
+                .anyMatch(line -> line.isEmpty() || !line.get().isAtLeast(KAFKA_4));
+        int metadataVersion = survey.state()
                 .features()
                 .value()
                 .map(ClusterFeatures::finalized)
-                .map(levels -> levels.getOrDefault(ReleaseTable.METADATA_VERSION, FIRST))
-                .orElse(FIRST);
-        return survey.era() == Era.KRAFT && isBefore && level >= FIRST;
+                .map(levels -> levels.getOrDefault(ReleaseTable.METADATA_VERSION, MIN_MIGRATION_METADATA_VERSION))
+                .orElse(MIN_MIGRATION_METADATA_VERSION);
+        return survey.era() == Era.KRAFT && mayHaveNodeBelowKafka4 && metadataVersion >= MIN_MIGRATION_METADATA_VERSION;
     }
 
-    private void unseen(Findings findings) {
+    /**
+     * Passes the check if the migration setting of every controller was read. Warns if the missing controllers were not asked, and fails if
+     * one could not be read for another reason.
+     */
+    private void checkControllersWereRead(Findings findings) {
         List<Gap> gaps = survey.migratingControllers().gaps();
-        List<String> unseen = Findings.unseen(survey.migratingControllers());
+        List<String> unreadControllers = Findings.unseen(survey.migratingControllers());
         String remedy = "Set the controllers' endpoints (UpgradeObserver.Builder.controller, with"
                 + " sockets(ClientSockets.of(clientConfig)) for TLS). If the cluster never"
                 + " used ZooKeeper, or its migration was finalized, override this check.";
         if (gaps.stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
-            findings.warningIfAny(PreflightCheck.MIGRATION, unseen, remedy);
+            findings.warningIfAny(PreflightCheck.MIGRATION, unreadControllers, remedy);
         } else {
-            findings.failed(PreflightCheck.MIGRATION, unseen, remedy);
+            findings.failed(PreflightCheck.MIGRATION, unreadControllers, remedy);
         }
     }
 }

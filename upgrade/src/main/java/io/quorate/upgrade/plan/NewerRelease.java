@@ -17,17 +17,22 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * A minor release that came out after this library. It is taken to know and to demand what the newest known one does, until every node
- * runs it: from then on its brokers say which levels they know. A new major release drops things, so nothing is taken for granted there.
+ * Lets the planner handle a minor release of Kafka that is newer than the release table, such as one that came out after this library. The
+ * planner calls it before it looks for an upgrade path, and the preflight checks call it to warn of what is unknown.
+ *
+ * <p>Such a release is assumed to support and to require what the newest known release does. Once every node runs it, the feature levels
+ * that its brokers report replace that assumption. A new major release removes things, so nothing is assumed of it. Without this class,
+ * there would be no upgrade path to any release that the table lacks.
  */
 final class NewerRelease {
     private NewerRelease() {}
 
-    static boolean is(ReleaseTable table, KafkaVersion target) {
+    /** Whether the version is missing from the table, and is a later minor release of the same major release as the newest known one. */
+    static boolean is(ReleaseTable table, KafkaVersion version) {
         ReleaseLine newest = newest(table).line();
-        return table.release(target.line()).isEmpty()
-                && target.line().major() == newest.major()
-                && target.line().isAtLeast(newest);
+        return table.release(version.line()).isEmpty()
+                && version.line().major() == newest.major()
+                && version.line().isAtLeast(newest);
     }
 
     static ReleaseFacts newest(ReleaseTable table) {
@@ -35,49 +40,59 @@ final class NewerRelease {
         return all.get(all.size() - 1);
     }
 
-    /** The release whose requirements are used for the target. */
+    /** The facts to plan the target with: its own, or those of the newest known release if it is a newer minor release. Otherwise empty. */
     static Optional<ReleaseFacts> plannedLike(ReleaseTable table, KafkaVersion target) {
         return is(table, target) ? Optional.of(newest(table)) : table.release(target.line());
     }
 
-    /** Adds the target and, for the rollback, the running releases, if they are newer than the table. */
+    /**
+     * Returns a copy of the table with assumed facts for the newer minor releases among the target and the releases that the nodes run. The
+     * running releases are needed to plan the rollback.
+     */
     static ReleaseTable added(ReleaseTable table, UpgradeSurvey survey, Optional<KafkaVersion> target) {
-        ReleaseTable.Builder added = table.toBuilder();
+        ReleaseTable.Builder extendedTable = table.toBuilder();
         Stream.concat(target.stream(), survey.versions().values().stream().flatMap(node -> node.exact().stream()))
                 .distinct()
                 .filter(version -> is(table, version))
-                .forEach(version -> facts(newest(table), survey, version.line()).ifPresent(added::release));
-        return added.build();
+                .forEach(version -> assumedFacts(newest(table), survey, version.line()).ifPresent(extendedTable::release));
+        return extendedTable.build();
     }
 
-    /** A running release supports what is finalized, and so does a later one. Empty if that is unknown, as it can be for a downgrade. */
-    private static Optional<ReleaseFacts> facts(ReleaseFacts newest, UpgradeSurvey survey, ReleaseLine line) {
-        Map<String, Integer> levels = new HashMap<>(newest.maxFeatureLevels());
-        Map<String, Integer> higher = new HashMap<>(survey.state()
+    /**
+     * Derives the facts of a newer release from those of the newest known one, and from the cluster's feature levels. A release that a node
+     * runs supports every finalized level, and so does any later release.
+     *
+     * <p>Empty if a finalized level is above those of the newest known release, and the given release may be older than all that the nodes
+     * run, as in a downgrade. It is then unknown whether it supports that level.
+     */
+    private static Optional<ReleaseFacts> assumedFacts(ReleaseFacts newest, UpgradeSurvey survey, ReleaseLine line) {
+        Map<String, Integer> maxLevels = new HashMap<>(newest.maxFeatureLevels());
+        Map<String, Integer> finalizedAboveKnown = new HashMap<>(survey.state()
                 .features()
                 .value()
                 .map(ClusterFeatures::finalized)
                 .orElse(Map.of()));
-        higher.entrySet().removeIf(level -> level.getValue() <= newest.maxLevel(level.getKey()));
-        if (!higher.isEmpty() && survey.oldestRelease().filter(line::isAtLeast).isEmpty()) {
+        finalizedAboveKnown.entrySet().removeIf(level -> level.getValue() <= newest.maxLevel(level.getKey()));
+        if (!finalizedAboveKnown.isEmpty() && survey.oldestRelease().filter(line::isAtLeast).isEmpty()) {
             return Optional.empty();
         }
-        levels.putAll(higher);
-        supported(survey, line).forEach((feature, range) -> levels.put(feature, range.max()));
-        Integer told = levels.remove(ReleaseTable.METADATA_VERSION);
+        maxLevels.putAll(finalizedAboveKnown);
+        levelsReportedByCluster(survey, line).forEach((feature, range) -> maxLevels.put(feature, range.max()));
+        Integer maxMetadataVersion = maxLevels.remove(ReleaseTable.METADATA_VERSION);
         return Optional.of(new ReleaseFacts(
                 line,
                 newest.newestProtocol(),
                 newest.minMetadataVersion(),
-                told == null ? newest.maxMetadataVersion() : OptionalInt.of(told),
+                maxMetadataVersion == null ? newest.maxMetadataVersion() : OptionalInt.of(maxMetadataVersion),
                 newest.java(),
-                levels));
+                maxLevels));
     }
 
-    private static Map<String, VersionRange> supported(UpgradeSurvey survey, ReleaseLine line) {
-        boolean everywhere = survey.versions().values().stream()
+    /** The feature levels that the cluster reports as supported, if every node runs the given minor release; otherwise none. */
+    private static Map<String, VersionRange> levelsReportedByCluster(UpgradeSurvey survey, ReleaseLine line) {
+        boolean allNodesRunLine = survey.versions().values().stream()
                 .allMatch(version -> version.line().equals(Optional.of(line)));
-        return everywhere
+        return allNodesRunLine
                 ? survey.state()
                         .features()
                         .value()
@@ -86,7 +101,7 @@ final class NewerRelease {
                 : Map.of();
     }
 
-    /** An open way to it says on what it rests. */
+    /** If the path leads directly to a newer minor release, adds a note that names the release whose facts were assumed. */
     static UpgradePath noted(ReleaseTable table, UpgradePath path) {
         if (!(path instanceof UpgradePath.Direct direct) || !is(table, direct.to())) {
             return path;
@@ -97,6 +112,7 @@ final class NewerRelease {
         return new UpgradePath.Direct(direct.from(), direct.to(), notes);
     }
 
+    /** Warns that the known issues and the invalid settings of the target could not be checked. */
     static void check(Findings findings, ReleaseTable table, KafkaVersion target) {
         findings.warning(
                 PreflightCheck.KNOWN_ISSUES,

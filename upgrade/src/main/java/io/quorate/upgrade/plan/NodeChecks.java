@@ -26,7 +26,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The checks of nodes, releases and the quorum. */
+/**
+ * The preflight checks of the nodes and their releases: every broker is up ({@code NODES}), all nodes run one known minor release
+ * ({@code VERSIONS}), the target can be reached ({@code PATH}) and has no serious bug ({@code KNOWN_ISSUES}), and a KRaft quorum is healthy
+ * and survives the restart of a voter ({@code QUORUM}).
+ *
+ * <p>{@link Preflight} runs them for every plan. Without them, a run could begin on a cluster that already lacks a node, install a release
+ * that cannot be reached from the present one, or restart every node and then be unable to finalize.
+ */
 final class NodeChecks {
     private final UpgradeSurvey survey;
     private final UpgradeRequest request;
@@ -39,31 +46,36 @@ final class NodeChecks {
     }
 
     void check(Findings findings, UpgradePath path, ReleaseTable table) {
-        nodes(findings);
-        versions(findings);
+        checkNodes(findings);
+        checkVersions(findings);
         ClusterFeatures features = survey.state().features().orElse(new ClusterFeatures(Map.of(), Map.of()));
-        List<String> omitted = new FinalizationRules(table).omitted(request.optionalFeatures(), finalization, features);
+        List<String> omittedFeatures = new FinalizationRules(table).omitted(request.optionalFeatures(), finalization, features);
         if (!path.isOpen()) {
             findings.impossible(PreflightCheck.PATH, List.of(path.describe()), "");
-        } else if (omitted.isEmpty()) {
+        } else if (omittedFeatures.isEmpty()) {
             findings.passed(PreflightCheck.PATH, path.describe());
         } else {
-            findings.warning(PreflightCheck.PATH, omitted, "");
+            findings.warning(PreflightCheck.PATH, omittedFeatures, "");
         }
-        request.target().ifPresent(target -> issues(findings, table, target));
+        request.target().ifPresent(target -> checkKnownIssues(findings, table, target));
         if (survey.era() == Era.KRAFT) {
-            quorum(findings);
+            checkQuorum(findings);
         }
     }
 
-    private void nodes(Findings findings) {
-        List<String> saw = new ArrayList<>();
+    /**
+     * The {@code NODES} check. It fails if a broker is fenced or the brokers could not be read. It warns of nodes that may be down, and of
+     * former controllers that may block the finalization.
+     */
+    private void checkNodes(Findings findings) {
+        List<String> failures = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         for (Gap gap : survey.state().brokers().gaps()) {
             if (gap.kind() != Gap.Kind.UNSUPPORTED) {
-                saw.add(Reasons.concat("could not read ", gap.describe()));
+                failures.add(Reasons.concat("could not read ", gap.describe()));
             } else {
+                // The cluster or the client is too old to list the brokers that are down. That alone is no fault.
                 notes.add(
                         gap.needsNewerClient()
                                 ? "could not read " + gap.describe()
@@ -72,16 +84,19 @@ final class NodeChecks {
         }
         survey.state().brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)
-                .forEach(broker -> saw.add("broker " + broker.nodeId() + " is registered but fenced"));
+                .forEach(broker -> failures.add("broker " + broker.nodeId() + " is registered but fenced"));
         List<String> remedies = new ArrayList<>();
-        if (!saw.isEmpty()) {
+        if (!failures.isEmpty()) {
             remedies.add("Start it, or unregister it if it was decommissioned (Reassignments.unregister):"
                     + " a registered node on an old release blocks the finalization of feature levels.");
         } else if (!notes.isEmpty() && hasReplicasOnUnlistedBrokers()) {
+            // Brokers that are down are not listed, but the replica assignments show that one is missing.
             warnings.add("a broker that hosts replicas is not listed");
             remedies.add("Make sure that no broker is down.");
         }
-        List<String> departed = survey.state().quorum().value().stream()
+        // The quorum's leader still lists an observer for a while after it has stopped. The planner leaves such a node
+        // out of the survey's versions, and the run does not start it.
+        List<String> stoppedObservers = survey.state().quorum().value().stream()
                 .flatMap(quorum -> quorum.observers().stream())
                 .map(QuorumReplica::nodeId)
                 .distinct()
@@ -89,26 +104,27 @@ final class NodeChecks {
                 .map(node ->
                         "node " + node + " has stopped and is neither a broker nor a voter, so it is not in the plan")
                 .toList();
-        if (!departed.isEmpty()) {
-            warnings.addAll(departed);
+        if (!stoppedObservers.isEmpty()) {
+            warnings.addAll(stoppedObservers);
             remedies.add("Unless the stopped node was decommissioned, start it and plan again.");
         }
-        List<String> former = formerControllers();
-        if (!former.isEmpty()) {
-            warnings.addAll(former);
+        List<String> formerControllers = describeFormerControllers();
+        if (!formerControllers.isEmpty()) {
+            warnings.addAll(formerControllers);
             remedies.add(FormerControllers.REMEDY);
         }
         for (Gap gap : survey.registeredControllers().gaps()) {
             if (!finalization.isEmpty() && gap.kind() != Gap.Kind.NOT_ASKED) {
-                // Secured controllers do not answer. If one blocks the finalization, that refusal has the remedy.
+                // Secured controllers do not answer this read, so UNSUPPORTED and DENIED are only notes. If a former
+                // controller does block the finalization, that refusal gives the remedy.
                 (gap.kind() == Gap.Kind.UNSUPPORTED || gap.kind() == Gap.Kind.DENIED ? notes : warnings)
                         .add("a former controller, if any, can block the finalization: could not read "
                                 + gap.describe());
             }
         }
-        if (!saw.isEmpty()) {
-            saw.addAll(former);
-            findings.failed(PreflightCheck.NODES, saw, String.join(" ", remedies));
+        if (!failures.isEmpty()) {
+            failures.addAll(formerControllers);
+            findings.failed(PreflightCheck.NODES, failures, String.join(" ", remedies));
         } else if (warnings.isEmpty()) {
             findings.note(PreflightCheck.NODES, notes, "");
         } else {
@@ -125,8 +141,11 @@ final class NodeChecks {
                 .anyMatch(node -> survey.state().broker(node).isEmpty());
     }
 
-    /** Only a warning: Kafka does not tell which release has registered, so a renewed registration looks the same. */
-    private List<String> formerControllers() {
+    /**
+     * Describes the nodes that are registered as controllers but no longer have that role, if the plan finalizes anything. These are only
+     * warnings: Kafka does not report which release made a registration, so a renewed registration looks the same as a stale one.
+     */
+    private List<String> describeFormerControllers() {
         if (finalization.isEmpty()) {
             return List.of();
         }
@@ -139,109 +158,119 @@ final class NodeChecks {
                 .toList();
     }
 
-    private void versions(Findings findings) {
-        List<String> unknown = new ArrayList<>();
-        Set<ReleaseLine> lines = new TreeSet<>();
+    /** The {@code VERSIONS} check. An upgrade fails it if the release of a node is unknown, or the nodes run different minor releases. */
+    private void checkVersions(Findings findings) {
+        List<String> unknownReleases = new ArrayList<>();
+        Set<ReleaseLine> minorReleases = new TreeSet<>();
         for (DetectedVersion version : new TreeMap<>(survey.versions()).values()) {
             version.line()
                     .ifPresentOrElse(
-                            lines::add,
-                            () -> unknown.add(
+                            minorReleases::add,
+                            () -> unknownReleases.add(
                                     "node " + version.nodeId() + " runs an unknown release: " + version.evidence()));
         }
         if (request.target().isEmpty()) {
             findings.passed(PreflightCheck.VERSIONS, "the release is unchanged");
-        } else if (!unknown.isEmpty()) {
+        } else if (!unknownReleases.isEmpty()) {
             findings.failed(
                     PreflightCheck.VERSIONS,
-                    unknown,
+                    unknownReleases,
                     "Have the lifecycle report the release, or set it with UpgradeRequest.Builder.source. The"
                             + " finalization needs a report from every node, unless you override this check.");
-        } else if (lines.size() > 1) {
-            List<String> saw = survey.versions().values().stream()
+        } else if (minorReleases.size() > 1) {
+            List<String> releaseOfEachNode = survey.versions().values().stream()
                     .map(version -> "node " + version.nodeId() + " runs " + version.describe())
                     .sorted()
                     .toList();
             findings.failed(
                     PreflightCheck.VERSIONS,
-                    saw,
+                    releaseOfEachNode,
                     "Resume the upgrade in progress, or override this check to start a new one from this state.");
         } else {
-            findings.passed(PreflightCheck.VERSIONS, "every node runs " + Text.and(lines));
+            findings.passed(PreflightCheck.VERSIONS, "every node runs " + Text.and(minorReleases));
         }
     }
 
-    private void issues(Findings findings, ReleaseTable table, KafkaVersion target) {
+    private void checkKnownIssues(Findings findings, ReleaseTable table, KafkaVersion target) {
         if (NewerRelease.is(table, target)) {
             NewerRelease.check(findings, table, target);
             return;
         }
         List<KnownIssue> issues = table.issues(survey.oldestRelease(), target, survey.era());
-        List<String> bad = words(issues, KnownIssue.Severity.BAD);
-        if (bad.isEmpty()) {
+        List<String> seriousIssues = describeIssues(issues, KnownIssue.Severity.BAD);
+        if (seriousIssues.isEmpty()) {
             findings.warningIfAny(
                     PreflightCheck.KNOWN_ISSUES,
-                    words(issues, KnownIssue.Severity.NOTE),
+                    describeIssues(issues, KnownIssue.Severity.NOTE),
                     "Review these issues before you start.");
         } else {
-            findings.failed(PreflightCheck.KNOWN_ISSUES, bad, "Choose a target release that has the fix.");
+            findings.failed(PreflightCheck.KNOWN_ISSUES, seriousIssues, "Choose a target release that has the fix.");
         }
     }
 
-    private static List<String> words(List<KnownIssue> issues, KnownIssue.Severity severity) {
+    private static List<String> describeIssues(List<KnownIssue> issues, KnownIssue.Severity severity) {
         return issues.stream()
                 .filter(issue -> issue.severity() == severity)
                 .map(issue -> issue.message() + ", fixed in " + issue.instead())
                 .toList();
     }
 
-    private void quorum(Findings findings) {
-        Optional<MetadataQuorum> seen = survey.state().quorum().value();
-        List<String> saw = new ArrayList<>(Findings.unseen(survey.state().quorum()));
-        List<String> notes = new ArrayList<>();
-        seen.ifPresent(quorum -> {
+    /**
+     * The {@code QUORUM} check. It fails if the quorum could not be read, has no leader, or has a voter that is not caught up. It also
+     * fails if the plan restarts one of fewer than three voters, unless the policy accepts the loss of the quorum. Otherwise an even number
+     * of voters is a warning.
+     */
+    private void checkQuorum(Findings findings) {
+        Optional<MetadataQuorum> observedQuorum = survey.state().quorum().value();
+        List<String> failures = new ArrayList<>(Findings.unseen(survey.state().quorum()));
+        List<String> warnings = new ArrayList<>();
+        observedQuorum.ifPresent(quorum -> {
             if (quorum.leadership().leaderId() < 0) {
-                saw.add("the quorum has no leader");
+                failures.add("the quorum has no leader");
             }
-            saw.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
-            int voters = quorum.voters().size();
+            failures.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
+            int voterCount = quorum.voters().size();
             boolean stopsAVoter = ClusterNodes.of(survey, request.controllers()).restartedBy(request).stream()
                     .anyMatch(quorum::isVoter);
-            boolean mayBeLost = request.policy().quorumRule() == QuorumRule.MAY_BE_LOST
+            boolean acceptsQuorumLoss = request.policy().quorumRule() == QuorumRule.MAY_BE_LOST
                     || request.policy().level() == SafetyLevel.NONE;
-            if (voters < 3 && stopsAVoter && !mayBeLost) {
-                saw.add("a quorum of " + Text.count(voters, "voter")
+            if (voterCount < 3 && stopsAVoter && !acceptsQuorumLoss) {
+                failures.add("a quorum of " + Text.count(voterCount, "voter")
                         + " cannot tolerate a failure: restarting a controller blocks all metadata changes");
-            } else if (voters % 2 == 0) {
-                notes.add(voters + " voters tolerate no more failures than " + (voters - 1));
+            } else if (voterCount % 2 == 0) {
+                warnings.add(voterCount + " voters tolerate no more failures than " + (voterCount - 1));
             }
         });
-        if (saw.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.QUORUM, notes, "Use an odd number of controllers.");
+        if (failures.isEmpty()) {
+            findings.warningIfAny(PreflightCheck.QUORUM, warnings, "Use an odd number of controllers.");
         } else {
             findings.failed(
                     PreflightCheck.QUORUM,
-                    saw,
+                    failures,
                     "Start every controller and let it catch up. With fewer than"
                             + " three, allow QuorumRule.MAY_BE_LOST if that is acceptable.");
         }
     }
 
+    /**
+     * Fills in the source release that the request states, for each node whose exact release was not detected. A node that was detected on
+     * another minor release keeps what was detected. The planner calls this before any check.
+     */
     static Map<Integer, DetectedVersion> named(Map<Integer, DetectedVersion> detected, Optional<KafkaVersion> source) {
-        Map<Integer, DetectedVersion> named = new TreeMap<>();
+        Map<Integer, DetectedVersion> versions = new TreeMap<>();
         detected.forEach((node, version) -> {
-            boolean fits = source.isPresent()
+            boolean sourceApplies = source.isPresent()
                     && version.exact().isEmpty()
                     && version.line()
                             .map(line -> line.equals(source.get().line()))
                             .orElse(true);
-            named.put(
+            versions.put(
                     node,
-                    fits
+                    sourceApplies
                             ? DetectedVersion.ofExact(
                                     node, source.orElseThrow(), "set in the request; " + version.evidence())
                             : version);
         });
-        return named;
+        return versions;
     }
 }

@@ -21,7 +21,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Refuses the overrides that the run would not honor, so that it does not end halfway on something that the plan has seen. */
+/**
+ * Decides whether the run could honor each override of a failed preflight check, and refuses the override if it could not.
+ * {@link Preflight} passes every finding through this class after all checks have run.
+ *
+ * <p>An override only makes the plan executable. It does not relax the gate before each stop, the run's waits or the conditions of the
+ * finalization. Without this class, a run could end in the middle of a roll, or after it, on a problem that the plan already showed.
+ */
 final class Overrides {
     private static final String MIN_ISR = "min.insync.replicas";
 
@@ -39,28 +45,32 @@ final class Overrides {
         this.nodes = ClusterNodes.of(survey, request.controllers());
     }
 
+    /**
+     * Turns an overridden finding into an {@code IMPOSSIBLE} one if the run would be blocked anyway. Returns any other finding unchanged.
+     */
     PreflightFinding judge(PreflightFinding finding) {
         return finding.override()
-                .flatMap(reason -> obstacle(finding.check()))
-                .map(why -> new PreflightFinding(
+                .flatMap(reason -> obstacleDespiteOverride(finding.check()))
+                .map(cause -> new PreflightFinding(
                         finding.check(),
                         Severity.IMPOSSIBLE,
                         finding.saw(),
-                        "The override is refused, because " + why + ". " + finding.remedy(),
+                        "The override is refused, because " + cause + ". " + finding.remedy(),
                         Optional.empty()))
                 .orElse(finding);
     }
 
-    private Optional<String> obstacle(PreflightCheck check) {
+    /** Returns why the run would be blocked although the check is overridden; empty if the override is accepted. */
+    private Optional<String> obstacleDespiteOverride(PreflightCheck check) {
         return switch (check) {
-            case NODES -> unlessRepaired(gate(Kind.NODE_DOWN).or(this::staysDown));
-            case AVAILABILITY -> unlessRepaired(gate(Kind.OFFLINE, Kind.ALREADY_UNDER_MIN_ISR));
-            case REPLICATION -> unlessRepaired(gate(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED));
-            case REDUNDANCY -> gate(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED);
-            case QUORUM -> quorum();
-            case MIGRATION -> migration();
-            case ELR -> minIsr();
-            case HOSTS -> unreachable();
+            case NODES -> unlessFirstWaveRepairs(gateRefusal(Kind.NODE_DOWN).or(this::fencedBrokerObstacle));
+            case AVAILABILITY -> unlessFirstWaveRepairs(gateRefusal(Kind.OFFLINE, Kind.ALREADY_UNDER_MIN_ISR));
+            case REPLICATION -> unlessFirstWaveRepairs(gateRefusal(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED));
+            case REDUNDANCY -> gateRefusal(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED);
+            case QUORUM -> quorumObstacle();
+            case MIGRATION -> migrationObstacle();
+            case ELR -> elrObstacle();
+            case HOSTS -> unknownStatusObstacle();
             case VERSIONS,
                     PATH,
                     KNOWN_ISSUES,
@@ -80,10 +90,13 @@ final class Overrides {
         };
     }
 
-    /** Only the policy relaxes the check before each stop. */
-    private Optional<String> gate(Kind... kinds) {
+    /**
+     * Asks the gate about each node that the request restarts, and describes the first refusal that has one of the given kinds or is due to
+     * unread data. Only the {@link RestartPolicy} relaxes the gate; an override does not.
+     */
+    private Optional<String> gateRefusal(Kind... kinds) {
         return nodes.restartedBy(request).stream()
-                .flatMap(node -> gate().check(state, Set.of(node), Set.of()).reasons().stream()
+                .flatMap(node -> newRestartGate().check(state, Set.of(node), Set.of()).reasons().stream()
                         .filter(reason -> reason.kind() == Kind.NOT_OBSERVED
                                 || List.of(kinds).contains(reason.kind()))
                         .map(reason -> "the RestartPolicy would still not let node " + node + " stop ("
@@ -91,45 +104,52 @@ final class Overrides {
                 .findFirst();
     }
 
-    private RestartGate gate() {
+    private RestartGate newRestartGate() {
         Set<Integer> brokers = new TreeSet<>(nodes.roles().keySet());
         nodes.of(NodeRole.CONTROLLER).forEach(brokers::remove);
         return new RestartGate(survey.era(), brokers, request.policy());
     }
 
-    /** A run that begins with the node that is down starts it, and then waits until it has caught up. */
-    private Optional<String> unlessRepaired(Optional<String> obstacle) {
-        return obstacle.filter(why -> {
-            Set<Integer> down = new TreeSet<>(fenced());
+    /**
+     * Drops the obstacle if the run itself would remove it. That is so if some nodes are down (fenced brokers, or voters that are not
+     * caught up) and the first wave contains all of them: the run starts them, and waits until they have caught up.
+     */
+    private Optional<String> unlessFirstWaveRepairs(Optional<String> obstacle) {
+        return obstacle.filter(cause -> {
+            Set<Integer> downNodes = new TreeSet<>(fencedBrokers());
             state.quorum().value().ifPresent(quorum -> quorum.voters().stream()
                     .filter(voter -> !quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE))
-                    .forEach(voter -> down.add(voter.nodeId())));
+                    .forEach(voter -> downNodes.add(voter.nodeId())));
             List<Wave> waves = new RollOrder(survey, request, nodes).order().waves();
             Roll roll = new Roll(Roll.Purpose.RESTART, Optional.empty(), ConfigChange.NONE, waves);
-            return down.isEmpty()
-                    || NextWave.choose(gate(), roll, state, Set.of())
+            return downNodes.isEmpty()
+                    || NextWave.choose(newRestartGate(), roll, state, Set.of())
                             .wave()
-                            .filter(first -> first.nodeIds().containsAll(down))
+                            .filter(firstWave -> firstWave.nodeIds().containsAll(downNodes))
                             .isEmpty();
         });
     }
 
-    private List<Integer> fenced() {
+    private List<Integer> fencedBrokers() {
         return state.brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)
                 .map(Broker::nodeId)
                 .toList();
     }
 
-    private Optional<String> staysDown() {
-        return fenced().stream()
+    /** A fenced broker that the request does not restart is an obstacle, because the run ends only when every node is up. */
+    private Optional<String> fencedBrokerObstacle() {
+        return fencedBrokers().stream()
                 .filter(node -> !request.restarts(node))
                 .findFirst()
                 .map(node -> "the run does not start broker " + node + ", and ends only when every node is up");
     }
 
-    /** Only the status counts: a missing release may still arrive before its node's turn. */
-    private Optional<String> unreachable() {
+    /**
+     * Of the problems that fail {@code HOSTS}, only the unknown status of a node to restart is an obstacle. A missing release, for example,
+     * may still arrive before its node is restarted.
+     */
+    private Optional<String> unknownStatusObstacle() {
         return survey.statuses().values().stream()
                 .filter(status -> status.state() == ProcessState.UNKNOWN)
                 .map(NodeStatus::nodeId)
@@ -138,46 +158,57 @@ final class Overrides {
                 .map(node -> "the run cannot restart node " + node + " without its status");
     }
 
-    private Optional<String> quorum() {
+    private Optional<String> quorumObstacle() {
         Optional<MetadataQuorum> quorum = state.quorum().value();
-        if (quorum.filter(seen -> seen.notCaughtUp(QuorumImpact.TOLERANCE).isEmpty())
+        if (quorum.filter(observed -> observed.notCaughtUp(QuorumImpact.TOLERANCE).isEmpty())
                 .isPresent()) {
-            return gate(Kind.QUORUM);
+            // Every voter is caught up, so the run has none to wait for. Only the gate can block it, for example
+            // because there are too few voters.
+            return gateRefusal(Kind.QUORUM);
         }
-        boolean needsQuorum = !finalization.isEmpty()
+        // A voter lags, or the quorum could not be read. That blocks a run which waits for all voters. Any other run
+        // is blocked only if the gate refuses a stop.
+        boolean waitsForAllVoters = !finalization.isEmpty()
                 || nodes.roles().entrySet().stream()
                         .anyMatch(node -> node.getValue().isController()
                                 && Changes.restarts(request, node.getKey(), node.getValue()));
-        return unlessRepaired(
-                needsQuorum
+        return unlessFirstWaveRepairs(
+                waitsForAllVoters
                         ? Optional.of("the run waits for every voter to catch up after it restarts a controller,"
                                 + " and before it raises a feature level")
-                        : gate(Kind.QUORUM));
+                        : gateRefusal(Kind.QUORUM));
     }
 
-    private Optional<String> migration() {
-        boolean finalizes = !finalization.isEmpty()
+    /**
+     * A migration in progress is an obstacle only if the plan would change a feature level or, with ZooKeeper, the inter-broker protocol.
+     */
+    private Optional<String> migrationObstacle() {
+        boolean changesLevelOrProtocol = !finalization.isEmpty()
                 || (survey.era() == Era.ZOOKEEPER
                         && !survey.oldestRelease().equals(request.target().map(target -> target.line())));
-        return finalizes && new MigrationCheck(survey, request.target()).isInProgress()
+        return changesLevelOrProtocol && new MigrationCheck(survey, request.target()).isInProgress()
                 ? Optional.of("metadata.version and the inter-broker protocol cannot change during a migration")
                 : Optional.empty();
     }
 
-    /** The finalization sets the cluster-wide value itself, if the brokers agree on one. */
-    private Optional<String> minIsr() {
+    /**
+     * The {@code ELR} check fails if no cluster-wide {@code min.insync.replicas} is known to be set. The finalization can set that value
+     * itself, provided that it may read the cluster's defaults, and that all brokers have the same value once the request's changes are
+     * applied.
+     */
+    private Optional<String> elrObstacle() {
         if (state.clusterDefaults().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
             return Optional.of("the finalization must read " + MIN_ISR + " before it enables ELR");
         }
-        Map<Integer, String> values = new TreeMap<>();
+        Map<Integer, String> minIsrByBroker = new TreeMap<>();
         Map<Integer, ConfigSet> brokers = state.brokerConfigs().orElse(Map.of());
         brokers.forEach((node, configs) -> {
             ConfigChange change = Changes.of(request, node, nodes.roles().getOrDefault(node, NodeRole.BROKER));
-            Optional<String> now = change.unset().contains(MIN_ISR) ? Optional.empty() : configs.value(MIN_ISR);
-            values.put(node, change.set().getOrDefault(MIN_ISR, now.orElse("1")).strip());
+            Optional<String> retainedValue = change.unset().contains(MIN_ISR) ? Optional.empty() : configs.value(MIN_ISR);
+            minIsrByBroker.put(node, change.set().getOrDefault(MIN_ISR, retainedValue.orElse("1")).strip());
         });
-        return Set.copyOf(values.values()).size() > 1
-                ? Optional.of("ELR uses one " + MIN_ISR + " for all brokers, but they have " + values)
+        return Set.copyOf(minIsrByBroker.values()).size() > 1
+                ? Optional.of("ELR uses one " + MIN_ISR + " for all brokers, but they have " + minIsrByBroker)
                 : Optional.empty();
     }
 }

@@ -20,121 +20,140 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The checks of partitions: available, redundant, replicated, and not on the move. Only what would stop the run fails them. */
+/**
+ * The preflight checks of partitions: each has a leader and its min ISR ({@code AVAILABILITY}), can spare a replica ({@code REDUNDANCY}),
+ * is fully in sync ({@code REPLICATION}), does not allow unclean elections ({@code UNCLEAN_ELECTION}) and is not being moved
+ * ({@code REASSIGNMENTS}).
+ *
+ * <p>{@link Preflight} runs them for every plan. Without them, the operator would learn of such a partition only when the gate refuses a
+ * stop in the middle of a roll. An unhealthy partition fails a check only if it matters under the request's policy and for the brokers that
+ * are restarted; otherwise it is a warning.
+ */
 final class PartitionChecks {
-    private static final String UNTHROTTLE =
+    private static final String THROTTLE_REMEDY =
             " Then remove the throttles, for example with ThrottleJanitor: a restarted broker"
                     + " catches up at the throttled rate, and does not rejoin the ISR while producers write faster.";
 
     private final ClusterState state;
     private final RestartPolicy policy;
-    private final List<String> unavailable = new ArrayList<>();
-    private final List<String> underReplicated = new ArrayList<>();
-    private final List<String> tight = new ArrayList<>();
-    private final List<String> unclean = new ArrayList<>();
+    private final List<String> availabilityProblems = new ArrayList<>();
+    private final List<String> replicationProblems = new ArrayList<>();
+    private final List<String> redundancyProblems = new ArrayList<>();
+    private final List<String> uncleanElectionWarnings = new ArrayList<>();
 
-    /** What is wrong, but no obstacle under this policy or for these nodes. */
-    private final Map<PreflightCheck, List<String>> elsewhere = new EnumMap<>(PreflightCheck.class);
+    /** Problems that are only warnings, because the policy tolerates them or their partitions have no replica on a restarted broker. */
+    private final Map<PreflightCheck, List<String>> nonBlockingProblems = new EnumMap<>(PreflightCheck.class);
 
     private final RestartedSettings settings;
 
-    /** Empty if every broker is restarted. */
-    private final Set<Integer> restarted;
+    /** The nodes to which the request is limited; empty if it is not limited, so that every broker is restarted. */
+    private final Set<Integer> chosenNodes;
 
     PartitionChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
         this.state = survey.state();
         this.policy = request.policy();
         this.settings = settings;
-        this.restarted = request.chosenNodes();
+        this.chosenNodes = request.chosenNodes();
     }
 
     void check(Findings findings) {
-        unavailable.addAll(Findings.unseen(state.topics()));
-        tight.addAll(Findings.unseen(state.topicConfigs()));
+        availabilityProblems.addAll(Findings.unseen(state.topics()));
+        redundancyProblems.addAll(Findings.unseen(state.topicConfigs()));
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
-            look(topic);
+            addTopicProblems(topic);
         }
-        Optional<Gap> hidden = state.topicVisibility().gap().filter(gap -> policy.level() != SafetyLevel.NONE);
-        hidden.ifPresent(gap -> visibility(findings, gap));
-        if (hidden.isEmpty() || !unavailable.isEmpty()) {
-            report(
+        Optional<Gap> visibilityGap = state.topicVisibility().gap().filter(gap -> policy.level() != SafetyLevel.NONE);
+        visibilityGap.ifPresent(gap -> addHiddenTopicsFinding(findings, gap));
+        // If topics may be hidden, AVAILABILITY already has a finding. Add another only if the visible topics fail the
+        // check.
+        if (visibilityGap.isEmpty() || !availabilityProblems.isEmpty()) {
+            addFinding(
                     findings,
                     PreflightCheck.AVAILABILITY,
-                    unavailable,
+                    availabilityProblems,
                     "Fix these partitions first: restarts will not repair them, and make the cause harder to find.");
         }
         findings.failedIfAny(
                 PreflightCheck.REDUNDANCY,
-                tight,
+                redundancyProblems,
                 state.brokers().orElse(List.of()).size() == 1
                         ? "A single broker cannot restart without an outage. To accept that, use a RestartPolicy with"
                                 + " SafetyLevel.NONE."
                         : "Increase the replication factor, or list the topics in"
                                 + " RestartPolicy.interruptibleTopics if an outage is acceptable.");
-        report(
+        addFinding(
                 findings,
                 PreflightCheck.REPLICATION,
-                underReplicated,
+                replicationProblems,
                 "Wait until every replica has joined the ISR. " + LostBroker.REMOVE);
         findings.warningIfAny(
                 PreflightCheck.UNCLEAN_ELECTION,
-                unclean,
+                uncleanElectionWarnings,
                 "Acknowledged records can be lost if the last in-sync"
                         + " replica fails. Disable it during the upgrade.");
-        reassignments(findings);
+        checkReassignments(findings);
     }
 
-    private void report(Findings findings, PreflightCheck check, List<String> obstacles, String remedy) {
+    /** Fails the check if there are obstacles. Otherwise warns of its non-blocking problems, or passes it if there are none. */
+    private void addFinding(Findings findings, PreflightCheck check, List<String> obstacles, String remedy) {
         if (obstacles.isEmpty()) {
-            findings.warningIfAny(check, elsewhere(check), "This does not stop the run.");
+            findings.warningIfAny(check, nonBlockingProblemsOf(check), "This does not stop the run.");
         } else {
             findings.failed(check, obstacles, remedy);
         }
     }
 
-    private List<String> elsewhere(PreflightCheck check) {
-        return elsewhere.computeIfAbsent(check, any -> new ArrayList<>());
+    private List<String> nonBlockingProblemsOf(PreflightCheck check) {
+        return nonBlockingProblems.computeIfAbsent(check, any -> new ArrayList<>());
     }
 
-    /** Whether the check before a stop looks at this partition. */
-    private boolean isGuarded(Topic topic, int index) {
+    /** Whether the gate protects this partition before a stop: the policy covers partitions, and a restarted broker has a replica of it. */
+    private boolean isProtectedByGate(Topic topic, int index) {
         return policy.level().demands(SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY)
-                && (restarted.isEmpty()
-                        || topic.partition(index).replicas().stream().anyMatch(restarted::contains));
+                && (chosenNodes.isEmpty()
+                        || topic.partition(index).replicas().stream().anyMatch(chosenNodes::contains));
     }
 
-    /** No override applies, because the user cannot judge topics that the report does not show. */
-    private void visibility(Findings findings, Gap gap) {
-        List<String> saw = List.of(gap.cause());
+    /**
+     * Reports that topics are, or may be, hidden from the principal. No override applies, because the user cannot judge topics that the
+     * report does not show.
+     */
+    private void addHiddenTopicsFinding(Findings findings, Gap gap) {
+        List<String> observations = List.of(gap.cause());
         if (state.topicVisibility().status() == TopicVisibility.Status.PARTIAL) {
+            // Topics are known to be hidden.
             findings.impossible(
-                    PreflightCheck.AVAILABILITY, saw, "Then plan again: a restart could take hidden topics offline.");
+                    PreflightCheck.AVAILABILITY, observations, "Then plan again: a restart could take hidden topics offline.");
         } else if (gap.kind() == Gap.Kind.UNREACHABLE) {
+            // The cluster did not answer, which may be temporary.
             findings.warning(
-                    PreflightCheck.AVAILABILITY, saw, "The run repeats this check, and stops no node until it passes.");
+                    PreflightCheck.AVAILABILITY, observations, "The run repeats this check, and stops no node until it passes.");
         } else {
+            // It cannot be verified that every topic is visible, and the caller has not declared it.
             findings.impossible(
                     PreflightCheck.AVAILABILITY,
-                    saw,
+                    observations,
                     "If UpgradeObserver, MigrationObserver or RollingUpgradeCoordinator is built from an Admin, call assumeAllTopicsVisible() on its builder. Then plan again.");
         }
     }
 
-    private void look(Topic topic) {
+    /** Adds the problems of one topic to the lists that {@link #check} reports. */
+    private void addTopicProblems(Topic topic) {
         if (IntStream.range(0, topic.partitionCount()).anyMatch(index -> topic.replicationFactor(index) == 0)) {
-            unavailable.add("the replicas of " + topic.name() + " are unknown: the cluster does not report them");
+            availabilityProblems.add("the replicas of " + topic.name() + " are unknown: the cluster does not report them");
             return;
         }
         OptionalInt minIsr = state.minInSyncReplicas(topic.name());
         if (minIsr.isEmpty() && state.topicConfigs().isComplete()) {
-            tight.add("min.insync.replicas of " + topic.name() + " was not read");
+            redundancyProblems.add("min.insync.replicas of " + topic.name() + " was not read");
         }
-        int tightest = Integer.MAX_VALUE;
+        // Stays at MAX_VALUE if the gate protects no partition of the topic, so that no lack of redundancy is found.
+        int minProtectedReplicationFactor = Integer.MAX_VALUE;
         for (int index = 0; index < topic.partitionCount(); index++) {
             int replicas = topic.replicationFactor(index);
             int inSync = topic.inSyncCount(index);
-            boolean isGuarded = isGuarded(topic, index);
-            List<String> outages = isGuarded ? unavailable : elsewhere(PreflightCheck.AVAILABILITY);
+            boolean isProtected = isProtectedByGate(topic, index);
+            List<String> outages = isProtected ? availabilityProblems : nonBlockingProblemsOf(PreflightCheck.AVAILABILITY);
             if (topic.leader(index) == Partition.NO_LEADER) {
                 outages.add(topic.topicPartition(index) + " has no leader");
             } else if (minIsr.isPresent() && inSync < state.minIsr().required(topic, index, minIsr.getAsInt())) {
@@ -142,82 +161,97 @@ final class PartitionChecks {
                         + " and min.insync.replicas=" + minIsr.getAsInt());
             }
             if (inSync < replicas) {
-                (isGuarded || policy.level() == SafetyLevel.FULLY_REPLICATED
-                                ? underReplicated
-                                : elsewhere(PreflightCheck.REPLICATION))
+                // FULLY_REPLICATED requires every replica in the cluster to be in sync, also on brokers that are not
+                // restarted.
+                (isProtected || policy.level() == SafetyLevel.FULLY_REPLICATED
+                                ? replicationProblems
+                                : nonBlockingProblemsOf(PreflightCheck.REPLICATION))
                         .add(topic.topicPartition(index) + " has " + inSync + " of " + Text.count(replicas, "replica")
                                 + " in sync");
             }
-            tightest = isGuarded ? Math.min(tightest, replicas) : tightest;
+            minProtectedReplicationFactor = isProtected ? Math.min(minProtectedReplicationFactor, replicas) : minProtectedReplicationFactor;
         }
-        redundancy(topic, tightest, minIsr.orElse(1));
+        addRedundancyProblem(topic, minProtectedReplicationFactor, minIsr.orElse(1));
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(topic.name());
         if (configs != null
                 && configs.value("unclean.leader.election.enable")
                         .orElse("false")
                         .equals("true")) {
-            unclean.add(topic.name() + " has unclean.leader.election.enable=true");
+            uncleanElectionWarnings.add(topic.name() + " has unclean.leader.election.enable=true");
         }
     }
 
-    private void redundancy(Topic topic, int replicas, int minIsrNow) {
+    /**
+     * Records the topic if it cannot spare a replica even when all are in sync, unless the policy accepts its outage. Uses the highest
+     * {@code min.insync.replicas} that the topic has during the run, because the request may raise it.
+     */
+    private void addRedundancyProblem(Topic topic, int replicationFactor, int currentMinIsr) {
         if (policy.interruptibleTopics().contains(topic.name()) || topic.partitionCount() == 0) {
             return;
         }
-        int minIsr = settings.highestMinIsr(topic.name(), minIsrNow);
-        int needed = Math.max(Math.min(minIsr, replicas) + policy.isrMargin(), 1);
-        if (replicas <= needed) {
-            tight.add(topic.name() + " has " + Text.count(replicas, "replica")
-                    + (minIsr == minIsrNow ? " and " : " and would get ") + "min.insync.replicas=" + minIsr
+        int minIsr = settings.highestMinIsr(topic.name(), currentMinIsr);
+        int requiredInSync = Math.max(Math.min(minIsr, replicationFactor) + policy.isrMargin(), 1);
+        if (replicationFactor <= requiredInSync) {
+            redundancyProblems.add(topic.name() + " has " + Text.count(replicationFactor, "replica")
+                    + (minIsr == currentMinIsr ? " and " : " and would get ") + "min.insync.replicas=" + minIsr
                     + (policy.isrMargin() == 0 ? "" : " with a margin of " + policy.isrMargin())
                     + ", so none of its brokers can be stopped safely");
         }
     }
 
-    /** A throttle takes effect only with both a topic's list of replicas and a broker's rate, for the same side. */
-    private List<String> throttles() {
-        List<String> lists = Stream.of("leader", "follower")
+    /**
+     * Describes the topics whose replication is throttled and that have to catch up after a restart. A throttle takes effect only if both
+     * the topic's list of throttled replicas and a broker's rate are set for the same side, leader or follower.
+     */
+    private List<String> describeThrottledTopics() {
+        List<String> throttledReplicasKeys = Stream.of("leader", "follower")
                 .filter(side -> state.brokerConfigs().orElse(Map.of()).values().stream()
                         .anyMatch(broker -> broker.value(side + ".replication.throttled.rate")
                                 .isPresent()))
                 .map(side -> side + ".replication.throttled.replicas")
                 .toList();
-        List<String> saw = new ArrayList<>();
+        List<String> throttledTopics = new ArrayList<>();
         state.topicConfigs().orElse(Map.of()).forEach((name, configs) -> {
-            if (lists.stream().anyMatch(key -> !configs.value(key).orElse("").isBlank())
+            if (throttledReplicasKeys.stream().anyMatch(key -> !configs.value(key).orElse("").isBlank())
                     && state.topic(name).filter(this::hasToCatchUp).isPresent()) {
-                saw.add("the replication of " + name + " is throttled");
+                throttledTopics.add("the replication of " + name + " is throttled");
             }
         });
-        return saw;
+        return throttledTopics;
     }
 
+    /** Whether a restarted broker has a replica of the topic that must catch up with a leader on another broker. */
     private boolean hasToCatchUp(Topic topic) {
         return topic.partitions().stream()
                 .map(Partition::replicas)
                 .anyMatch(replicas -> replicas.size() > 1
-                        && (restarted.isEmpty() || replicas.stream().anyMatch(restarted::contains)));
+                        && (chosenNodes.isEmpty() || replicas.stream().anyMatch(chosenNodes::contains)));
     }
 
-    private void reassignments(Findings findings) {
-        List<String> saw = new ArrayList<>();
-        List<String> unseen = new ArrayList<>();
+    /**
+     * The {@code REASSIGNMENTS} check. It fails if a reassignment is in progress or the reassignments could not be read; with
+     * {@code SafetyLevel.NONE} these are warnings. It only warns if the release cannot list reassignments. If nothing is found, it warns of
+     * replication throttles that are still set.
+     */
+    private void checkReassignments(Findings findings) {
+        List<String> obstacles = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
         for (Gap gap : state.reassignments().gaps()) {
-            (gap.kind() == Gap.Kind.UNSUPPORTED ? unseen : saw).add(Reasons.concat("could not read ", gap.describe()));
+            (gap.kind() == Gap.Kind.UNSUPPORTED ? warnings : obstacles).add(Reasons.concat("could not read ", gap.describe()));
         }
         state.reassignments()
                 .orElse(List.of())
-                .forEach(ongoing -> saw.add(ongoing.partition() + " is being reassigned to " + ongoing.target()));
-        if (saw.isEmpty() || policy.level() == SafetyLevel.NONE) {
-            unseen.addAll(saw);
-            List<String> throttles = saw.isEmpty() ? throttles() : List.of();
-            unseen.addAll(throttles);
+                .forEach(ongoing -> obstacles.add(ongoing.partition() + " is being reassigned to " + ongoing.target()));
+        if (obstacles.isEmpty() || policy.level() == SafetyLevel.NONE) {
+            warnings.addAll(obstacles);
+            List<String> throttles = obstacles.isEmpty() ? describeThrottledTopics() : List.of();
+            warnings.addAll(throttles);
             findings.warningIfAny(
                     PreflightCheck.REASSIGNMENTS,
-                    unseen,
-                    "Make sure that no reassignment is in progress." + (throttles.isEmpty() ? "" : UNTHROTTLE));
+                    warnings,
+                    "Make sure that no reassignment is in progress." + (throttles.isEmpty() ? "" : THROTTLE_REMEDY));
         } else {
-            findings.failed(PreflightCheck.REASSIGNMENTS, saw, "Wait for the reassignment to finish, or cancel it.");
+            findings.failed(PreflightCheck.REASSIGNMENTS, obstacles, "Wait for the reassignment to finish, or cancel it.");
         }
     }
 }

@@ -9,39 +9,62 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Which brokers may be down together once every ISR is full, in arrays: a million partitions are looked at more than once.
+ * Decides which brokers may be down together, assuming that every ISR is full. {@link RestartWaves} builds it when a plan allows more than
+ * one broker per wave, and fills the waves with it. Without it, a planned wave could contain more replicas of a partition than the
+ * partition can spare. The run does not rely on it: the gate checks each stop again on fresh metadata.
  *
- * <p>Most partitions can spare one replica. Two brokers that share one of these exclude each other, which is a bit in a
- * matrix. Partitions that can spare more are counted.
+ * <p>A partition can <em>spare</em> the replicas that exceed its min ISR plus the policy's margin. There are three cases:
+ *
+ * <ul>
+ * <li>If it can spare all its replicas on the brokers to restart, it constrains nothing and is not stored.
+ * <li>If it can spare one, as most can, any two of its brokers <em>conflict</em>, which is one bit in a matrix. With replicas on brokers 1,
+ *     2 and 3 and a min ISR of 2, no two of these may share a wave, so there are at least three waves.
+ * <li>If it can spare more, it is a <em>counted</em> partition: a wave counts how many of its replicas it takes down. With four replicas
+ *     and a min ISR of 2, a wave may contain any two of its brokers, but not a third.
+ * </ul>
+ *
+ * <p>A broker is identified by its <em>position</em> in the sorted array of broker ids. The data is kept in arrays and bit sets, because a
+ * cluster can have a million partitions, and the waves are filled more than once.
  */
 final class PartitionTable {
     private final int[] nodeIds;
-    private final BitSet[] excludes;
+    /** For each position, the positions of the brokers that must not be down at the same time. */
+    private final BitSet[] conflicts;
 
-    /** Partitions that can spare two or more, but not all: their spare replicas, and by broker where it is in. */
-    private int[] spare = new int[16];
+    /**
+     * For each counted partition, how many of its replicas may be down together. Counted partitions are numbered from 0 as they are added.
+     */
+    private int[] spareReplicasByPartition = new int[16];
 
-    private int counted;
-    private final int[][] countedOf;
-    private final int[] countedSize;
+    private int countedPartitionCount;
+    /**
+     * For each position, the numbers of the counted partitions with a replica on that broker. Each array has unused room at its end;
+     * {@link #countedPartitionCountByBroker} has the number of its entries.
+     */
+    private final int[][] countedPartitionsByBroker;
+    private final int[] countedPartitionCountByBroker;
 
-    private int lowerBound = 1;
-    private String bound = "no partition limits the parallelism";
+    /** The largest number of waves that any single partition requires. {@link #minWavesReason} names that partition for the plan. */
+    private int minWaves = 1;
+    private String minWavesReason = "no partition limits the parallelism";
 
     private PartitionTable(int[] nodeIds) {
         this.nodeIds = nodeIds;
-        this.excludes = new BitSet[nodeIds.length];
-        Arrays.setAll(excludes, i -> new BitSet(nodeIds.length));
-        this.countedOf = new int[nodeIds.length][];
-        Arrays.setAll(countedOf, i -> new int[4]);
-        this.countedSize = new int[nodeIds.length];
+        this.conflicts = new BitSet[nodeIds.length];
+        Arrays.setAll(conflicts, i -> new BitSet(nodeIds.length));
+        this.countedPartitionsByBroker = new int[nodeIds.length][];
+        Arrays.setAll(countedPartitionsByBroker, i -> new int[4]);
+        this.countedPartitionCountByBroker = new int[nodeIds.length];
     }
 
-    /** Looks at the replicas on the given brokers, whose ids are in ascending order. */
+    /**
+     * Collects the constraints among the given brokers, whose ids must be in ascending order. Topics that the policy allows to be
+     * interrupted add none, and there are none at all if its safety level does not protect partitions.
+     */
     static PartitionTable of(ClusterState state, int[] nodeIds, RestartPolicy policy) {
-        PartitionTable table = new PartitionTable(nodeIds);
+        PartitionTable constraints = new PartitionTable(nodeIds);
         if (!policy.level().demands(SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY)) {
-            return table;
+            return constraints;
         }
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             if (policy.interruptibleTopics().contains(topic.name())) {
@@ -49,112 +72,120 @@ final class PartitionTable {
             }
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
             for (int index = 0; index < topic.partitionCount(); index++) {
-                table.add(topic, index, minIsr, policy.isrMargin());
+                constraints.addPartition(topic, index, minIsr, policy.isrMargin());
             }
         }
-        return table;
+        return constraints;
     }
 
-    private void add(Topic topic, int index, OptionalInt minIsr, int margin) {
-        int replicas = topic.replicationFactor(index);
-        // Nothing to spare, or nobody knows: the gate will say so; together with another replica it is never right.
-        int spared = minIsr.isEmpty()
+    private void addPartition(Topic topic, int index, OptionalInt minIsr, int margin) {
+        int replicationFactor = topic.replicationFactor(index);
+        // A partition with nothing to spare, or with an unknown min ISR, is treated as sparing one replica. The gate
+        // decides whether one of its brokers may stop at all; two must never stop together.
+        int spareReplicas = minIsr.isEmpty()
                 ? 1
-                : Math.max(1, replicas - Math.max(Math.min(minIsr.getAsInt(), replicas) + margin, 1));
-        int members = 0;
-        for (int a = 0; a < replicas; a++) {
-            members += position(topic.replica(index, a)) >= 0 ? 1 : 0;
+                : Math.max(1, replicationFactor - Math.max(Math.min(minIsr.getAsInt(), replicationFactor) + margin, 1));
+        int replicasToRestart = 0;
+        for (int replica = 0; replica < replicationFactor; replica++) {
+            replicasToRestart += positionOf(topic.replica(index, replica)) >= 0 ? 1 : 0;
         }
-        int rounds = (members + spared - 1) / spared;
-        if (rounds > lowerBound) {
-            lowerBound = rounds;
-            bound = topic.name() + "-" + index + " has " + members + " replicas to restart and can spare " + spared
+        int wavesNeeded = (replicasToRestart + spareReplicas - 1) / spareReplicas;
+        if (wavesNeeded > minWaves) {
+            minWaves = wavesNeeded;
+            minWavesReason = topic.name() + "-" + index + " has " + replicasToRestart + " replicas to restart and can spare " + spareReplicas
                     + " at a time";
         }
-        if (spared >= members) {
+        if (spareReplicas >= replicasToRestart) {
+            // All its brokers that are restarted may be down together.
             return;
         }
-        if (spared > 1) {
-            count(topic, index, replicas, spared);
+        if (spareReplicas > 1) {
+            addCountedPartition(topic, index, replicationFactor, spareReplicas);
             return;
         }
-        for (int a = 0; a < replicas; a++) {
-            int first = position(topic.replica(index, a));
-            for (int b = a + 1; first >= 0 && b < replicas; b++) {
-                int second = position(topic.replica(index, b));
+        // The partition can spare only one replica, so every pair of its brokers conflicts.
+        for (int replica = 0; replica < replicationFactor; replica++) {
+            int first = positionOf(topic.replica(index, replica));
+            for (int otherReplica = replica + 1; first >= 0 && otherReplica < replicationFactor; otherReplica++) {
+                int second = positionOf(topic.replica(index, otherReplica));
                 if (second >= 0) {
-                    excludes[first].set(second);
-                    excludes[second].set(first);
+                    conflicts[first].set(second);
+                    conflicts[second].set(first);
                 }
             }
         }
     }
 
-    private void count(Topic topic, int index, int replicas, int spared) {
-        if (counted == spare.length) {
-            spare = Arrays.copyOf(spare, counted * 2);
+    private void addCountedPartition(Topic topic, int index, int replicationFactor, int spareReplicas) {
+        if (countedPartitionCount == spareReplicasByPartition.length) {
+            spareReplicasByPartition = Arrays.copyOf(spareReplicasByPartition, countedPartitionCount * 2);
         }
-        spare[counted] = spared;
-        for (int a = 0; a < replicas; a++) {
-            int node = position(topic.replica(index, a));
-            if (node >= 0) {
-                if (countedSize[node] == countedOf[node].length) {
-                    countedOf[node] = Arrays.copyOf(countedOf[node], countedSize[node] * 2);
+        spareReplicasByPartition[countedPartitionCount] = spareReplicas;
+        for (int replica = 0; replica < replicationFactor; replica++) {
+            int position = positionOf(topic.replica(index, replica));
+            if (position >= 0) {
+                if (countedPartitionCountByBroker[position] == countedPartitionsByBroker[position].length) {
+                    countedPartitionsByBroker[position] = Arrays.copyOf(countedPartitionsByBroker[position], countedPartitionCountByBroker[position] * 2);
                 }
-                countedOf[node][countedSize[node]++] = counted;
+                countedPartitionsByBroker[position][countedPartitionCountByBroker[position]++] = countedPartitionCount;
             }
         }
-        counted++;
+        countedPartitionCount++;
     }
 
-    private int position(int nodeId) {
+    /** The index of the broker in {@link #nodeIds}; negative if it is not one of the brokers to restart. */
+    private int positionOf(int nodeId) {
         return Arrays.binarySearch(nodeIds, nodeId);
     }
 
     int lowerBound() {
-        return lowerBound;
+        return minWaves;
     }
 
     String bound() {
-        return bound;
+        return minWavesReason;
     }
 
-    /** How many brokers exclude this one, for an order that takes the most entangled first. */
+    /** How many brokers conflict with this one. One of the passes that fill the waves begins with the brokers that have the most. */
     int degree(int position) {
-        return excludes[position].cardinality();
+        return conflicts[position].cardinality();
     }
 
-    /** Returns an empty set to which brokers are added as long as they fit. */
     Together together() {
         return new Together();
     }
 
-    /** Brokers that may be down together. Forgotten for the next set by {@link #clear}. */
+    /**
+     * A wave that is being filled: it accepts brokers as long as they may be down together. {@link #clear} empties it for the next wave.
+     */
     final class Together {
+        /** The positions of the brokers that conflict with a member of the wave. */
         private final BitSet excluded = new BitSet(nodeIds.length);
-        private final int[] used = new int[counted];
+        /** For each counted partition, how many of its replicas the wave takes down. */
+        private final int[] downReplicasByPartition = new int[countedPartitionCount];
 
+        /** Adds the broker if it may be down together with those added before. Otherwise changes nothing and returns {@code false}. */
         boolean add(int position) {
             if (excluded.get(position)) {
                 return false;
             }
-            int[] mine = countedOf[position];
-            int size = countedSize[position];
-            for (int i = 0; i < size; i++) {
-                if (used[mine[i]] >= spare[mine[i]]) {
+            int[] partitions = countedPartitionsByBroker[position];
+            int partitionCount = countedPartitionCountByBroker[position];
+            for (int i = 0; i < partitionCount; i++) {
+                if (downReplicasByPartition[partitions[i]] >= spareReplicasByPartition[partitions[i]]) {
                     return false;
                 }
             }
-            for (int i = 0; i < size; i++) {
-                used[mine[i]]++;
+            for (int i = 0; i < partitionCount; i++) {
+                downReplicasByPartition[partitions[i]]++;
             }
-            excluded.or(excludes[position]);
+            excluded.or(conflicts[position]);
             return true;
         }
 
         void clear() {
             excluded.clear();
-            Arrays.fill(used, 0);
+            Arrays.fill(downReplicasByPartition, 0);
         }
     }
 }

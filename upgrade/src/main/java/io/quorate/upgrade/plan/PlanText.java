@@ -7,26 +7,29 @@ import io.quorate.upgrade.plan.internal.Changes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A plan as text for people. */
+/**
+ * Formats a plan for the operator who reviews it: the path, the preflight findings, the rolls with their waves, the finalization, the point
+ * of no return and the rollbacks. {@link UpgradePlan#describe()} returns this text.
+ */
 final class PlanText {
     private PlanText() {}
 
     static String of(UpgradePlan plan) {
         List<String> lines = new ArrayList<>();
-        String what = plan.request().target().map(to -> "Upgrade to " + to).orElse("Rolling restart");
-        lines.add(what + " of cluster " + plan.clusterId() + " (" + Names.of(plan.era()) + "), "
+        String title = plan.request().target().map(to -> "Upgrade to " + to).orElse("Rolling restart");
+        lines.add(title + " of cluster " + plan.clusterId() + " (" + Names.of(plan.era()) + "), "
                 + Text.count(plan.nodeIds().size(), "node"));
         lines.add("Path: " + plan.path().describe());
         lines.add("Policy: " + plan.request().policy().describe());
         lines.add("Preflight: " + (plan.preflight().isPassed() ? "passed" : "BLOCKED"));
-        plan.preflight().findings().forEach(found -> lines.add("  " + found.describe()));
+        plan.preflight().findings().forEach(finding -> lines.add("  " + finding.describe()));
         lines.addAll(Changes.describeScopes(plan.request()));
         for (Roll roll : plan.rolls()) {
             lines.add("Next: " + Changes.describe(plan, roll));
-            int number = 0;
+            int waveNumber = 0;
             for (Wave wave : Changes.remaining(plan, roll).waves()) {
-                number++;
-                lines.add("  " + number + ". " + wave.describe());
+                waveNumber++;
+                lines.add("  " + waveNumber + ". " + wave.describe());
             }
         }
         if (!Changes.skipsNodes(plan)) {
@@ -38,13 +41,13 @@ final class PlanText {
                         : "Finalize (a separate call, once every node runs the target release):");
         plan.finalization().forEach(step -> lines.add("  " + step.describe()));
         lines.add("Point of no return: " + plan.pointOfNoReturn().description());
-        String before = Changes.describe(plan, plan.rollbackBeforeFinalization());
-        String after = Changes.describe(plan, plan.rollbackAfterFinalization());
-        lines.add(before.equals(after) ? "Rollback:" : "Rollback before finalization:");
-        lines.add(before.indent(2).stripTrailing());
-        if (!before.equals(after)) {
+        String rollbackBeforeFinalization = Changes.describe(plan, plan.rollbackBeforeFinalization());
+        String rollbackAfterFinalization = Changes.describe(plan, plan.rollbackAfterFinalization());
+        lines.add(rollbackBeforeFinalization.equals(rollbackAfterFinalization) ? "Rollback:" : "Rollback before finalization:");
+        lines.add(rollbackBeforeFinalization.indent(2).stripTrailing());
+        if (!rollbackBeforeFinalization.equals(rollbackAfterFinalization)) {
             lines.add("Rollback after finalization:");
-            lines.add(after.indent(2).stripTrailing());
+            lines.add(rollbackAfterFinalization.indent(2).stripTrailing());
         }
         return String.join("\n", lines);
     }

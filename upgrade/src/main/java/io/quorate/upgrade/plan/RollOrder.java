@@ -17,8 +17,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The nodes of a roll in order: controllers, combined nodes, brokers. Within a role whoever is down goes first, because
- * that costs nothing, and the active controller last, because each change of it costs a moment. Brokers go in waves.
+ * Orders the nodes that a request restarts, and groups them into waves: first the controllers, then the combined nodes, then the brokers.
+ * The planner calls it once for a plan and uses the waves for every roll; {@link Overrides} calls it to predict the first wave. The result
+ * is a forecast: during the run, {@link NextWave} chooses each wave again from the state of the cluster.
+ *
+ * <p>Controllers and combined nodes restart one at a time, and so do brokers unless the request allows more. Among such nodes of one role,
+ * those that are down go first, because their restart costs no availability. The active controller goes last, because each change of the
+ * active controller is a short interruption. Brokers that may restart in parallel are grouped by {@link RestartWaves}.
  */
 final class RollOrder {
     private final UpgradeSurvey survey;
@@ -31,56 +36,63 @@ final class RollOrder {
         this.nodes = nodes;
     }
 
-    /** The waves, and how many of them hold replicas. */
+    /**
+     * The result of the ordering.
+     *
+     * @param waves all waves, in order
+     * @param rounds the number of waves that restart brokers or combined nodes, and its lower bound
+     */
     record Ordered(List<Wave> waves, RoundCount rounds) {}
 
     Ordered order() {
         List<Wave> waves = new ArrayList<>();
-        waves.addAll(singles(NodeRole.CONTROLLER, chosen(NodeRole.CONTROLLER)));
-        List<Wave> combined = singles(NodeRole.COMBINED, chosen(NodeRole.COMBINED));
-        waves.addAll(combined);
-        Set<Integer> brokers = new TreeSet<>(chosen(NodeRole.BROKER));
-        RestartWaves found = RestartWaves.of(survey.state(), brokers, request.policy(), request.parallelism());
-        List<Wave> ofBrokers = request.parallelism().maxNodes() == 1
-                ? singles(NodeRole.BROKER, List.copyOf(brokers))
-                : together(found.waves());
-        waves.addAll(ofBrokers);
+        waves.addAll(singleNodeWaves(NodeRole.CONTROLLER, nodesToRestart(NodeRole.CONTROLLER)));
+        List<Wave> combinedWaves = singleNodeWaves(NodeRole.COMBINED, nodesToRestart(NodeRole.COMBINED));
+        waves.addAll(combinedWaves);
+        Set<Integer> brokers = new TreeSet<>(nodesToRestart(NodeRole.BROKER));
+        RestartWaves brokerGroups = RestartWaves.of(survey.state(), brokers, request.policy(), request.parallelism());
+        List<Wave> brokerWaves = request.parallelism().maxNodes() == 1
+                ? singleNodeWaves(NodeRole.BROKER, List.copyOf(brokers))
+                : parallelBrokerWaves(brokerGroups.waves());
+        waves.addAll(brokerWaves);
         RoundCount rounds = new RoundCount(
-                combined.size() + ofBrokers.size(),
-                combined.size() + found.count().lowerBound(),
-                combined.isEmpty()
-                        ? found.count().bound()
+                combinedWaves.size() + brokerWaves.size(),
+                combinedWaves.size() + brokerGroups.count().lowerBound(),
+                combinedWaves.isEmpty()
+                        ? brokerGroups.count().bound()
                         : "combined nodes restart one at a time; "
-                                + found.count().bound());
+                                + brokerGroups.count().bound());
         return new Ordered(
-                waves, brokers.isEmpty() && combined.isEmpty() ? new RoundCount(0, 0, "no brokers") : rounds);
+                waves, brokers.isEmpty() && combinedWaves.isEmpty() ? new RoundCount(0, 0, "no brokers") : rounds);
     }
 
-    private List<Integer> chosen(NodeRole role) {
+    private List<Integer> nodesToRestart(NodeRole role) {
         return nodes.of(role).stream()
                 .filter(node -> Changes.restarts(request, node, role))
                 .toList();
     }
 
-    private List<Wave> singles(NodeRole role, List<Integer> ids) {
-        int active = active();
+    /** Returns one wave for each node: first the nodes that are down, and last the active controller. */
+    private List<Wave> singleNodeWaves(NodeRole role, List<Integer> ids) {
+        int activeController = activeControllerId();
         List<NodeStep> steps = ids.stream()
-                .map(id -> step(id, role))
-                .sorted(Comparator.comparing((NodeStep step) -> step.nodeId() == active)
+                .map(id -> nodeStep(id, role))
+                .sorted(Comparator.comparing((NodeStep step) -> step.nodeId() == activeController)
                         .thenComparing(step -> isUp(step)))
                 .toList();
         List<Wave> waves = new ArrayList<>();
         for (NodeStep step : steps) {
-            waves.add(new Wave(role, kind(waves.isEmpty()), List.of(step)));
+            waves.add(new Wave(role, waveKind(waves.isEmpty()), List.of(step)));
         }
         return waves;
     }
 
-    private List<Wave> together(List<List<Integer>> sets) {
+    /** Turns groups of brokers into waves. If the request asks for a canary, the first broker is split off into a wave of its own. */
+    private List<Wave> parallelBrokerWaves(List<List<Integer>> groups) {
         List<Wave> waves = new ArrayList<>();
-        for (List<Integer> set : sets) {
+        for (List<Integer> group : groups) {
             List<NodeStep> steps =
-                    set.stream().map(id -> step(id, NodeRole.BROKER)).toList();
+                    group.stream().map(id -> nodeStep(id, NodeRole.BROKER)).toList();
             if (waves.isEmpty() && request.canaryRule() == CanaryRule.FIRST_OF_EACH_ROLE) {
                 waves.add(new Wave(NodeRole.BROKER, Wave.Kind.CANARY, steps.subList(0, 1)));
                 steps = steps.subList(1, steps.size());
@@ -92,18 +104,19 @@ final class RollOrder {
         return waves;
     }
 
-    private Wave.Kind kind(boolean first) {
-        return first && request.canaryRule() == CanaryRule.FIRST_OF_EACH_ROLE ? Wave.Kind.CANARY : Wave.Kind.REGULAR;
+    private Wave.Kind waveKind(boolean isFirstOfRole) {
+        return isFirstOfRole && request.canaryRule() == CanaryRule.FIRST_OF_EACH_ROLE ? Wave.Kind.CANARY : Wave.Kind.REGULAR;
     }
 
-    private NodeStep step(int id, NodeRole role) {
+    private NodeStep nodeStep(int id, NodeRole role) {
         Optional<String> rack = survey.state().broker(id).map(Broker::rack);
-        DetectedVersion from = survey.versions().get(id);
+        DetectedVersion runningVersion = survey.versions().get(id);
         return new NodeStep(
-                id, role, rack, from == null ? DetectedVersion.unknown(id, "the node was not queried") : from);
+                id, role, rack, runningVersion == null ? DetectedVersion.unknown(id, "the node was not queried") : runningVersion);
     }
 
-    private int active() {
+    /** The id of the active controller: the controller broker with ZooKeeper, otherwise the leader of the quorum; -1 if it is unknown. */
+    private int activeControllerId() {
         return survey.zookeeperController()
                 .orElse(survey.state()
                         .quorum()
@@ -116,7 +129,10 @@ final class RollOrder {
         return isUp(step, survey.state());
     }
 
-    /** Tells whether a node is registered and not fenced, and keeps up with the quorum if it is a controller. */
+    /**
+     * Whether a node is up. A broker must be registered and not fenced, a controller must be caught up with the quorum, and a combined node
+     * must be both. If the quorum was not observed, the condition for controllers counts as met.
+     */
     static boolean isUp(NodeStep step, ClusterState state) {
         if (step.role().isBroker()
                 && !state.broker(step.nodeId()).map(Broker::isOnline).orElse(false)) {
@@ -131,12 +147,13 @@ final class RollOrder {
                         .orElse(false);
     }
 
-    static Map<Integer, DetectedVersion> versions(ClusterNodes nodes, Map<Integer, DetectedVersion> known) {
+    /** Returns a version for exactly the given nodes: the detected one, or an unknown version if the node was not queried. */
+    static Map<Integer, DetectedVersion> versions(ClusterNodes nodes, Map<Integer, DetectedVersion> detected) {
         Map<Integer, DetectedVersion> versions = new java.util.TreeMap<>();
         nodes.roles()
                 .keySet()
                 .forEach(id -> versions.put(
-                        id, known.getOrDefault(id, DetectedVersion.unknown(id, "the node was not queried"))));
+                        id, detected.getOrDefault(id, DetectedVersion.unknown(id, "the node was not queried"))));
         return versions;
     }
 }

@@ -11,10 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The way back: the plan read backwards, as far as Kafka lets anybody go. */
+/**
+ * Decides whether an upgrade can be rolled back to the previous release, and with which steps. The planner calls it for both rollbacks of a
+ * plan: the one before the finalization and the one after it. Without these rules, a rollback could install a release that cannot read the
+ * metadata or the log dirs, or cannot replicate with the other brokers.
+ */
 final class RollbackRules {
-    private static final ReleaseLine DIRECTORY_IDS = new ReleaseLine(3, 7);
-    private static final ReleaseLine NO_DIRECTORY_IDS = new ReleaseLine(3, 3);
+    private static final ReleaseLine FIRST_LINE_WITH_DIRECTORY_IDS = new ReleaseLine(3, 7);
+    private static final ReleaseLine LAST_LINE_THAT_FAILS_ON_DIRECTORY_IDS = new ReleaseLine(3, 3);
 
     private final ReleaseTable table;
 
@@ -23,88 +27,97 @@ final class RollbackRules {
     }
 
     /**
-     * The way back to a release from a cluster with some levels finalized. Levels that rose since are lowered, those that
-     * depend on others first.
+     * Plans the rollback of a KRaft cluster: lower the feature levels that the old release does not support, wait for metadata snapshots if
+     * any was lowered, and reinstall the old release. Returns a refusal with its reasons if the old release is unknown, would not start on
+     * the log dirs, or does not support a level that cannot be lowered.
      *
-     * @param binaries the roll that puts the old binaries back
-     * @param from the release that is there now
+     * @param undoRoll the roll that reinstalls the old release
+     * @param runningVersion the release that the nodes run when the rollback begins
      * @param maxLogDirs the largest number of log dirs of a broker
-     * @param finalized levels then
+     * @param finalized the feature levels that are finalized when the rollback begins
      */
-    Rollback kraft(Roll binaries, KafkaVersion from, int maxLogDirs, Map<String, Integer> finalized) {
-        Optional<KafkaVersion> version = binaries.version();
-        if (version.isEmpty()) {
-            return noVersion();
+    Rollback kraft(Roll undoRoll, KafkaVersion runningVersion, int maxLogDirs, Map<String, Integer> finalized) {
+        Optional<KafkaVersion> oldVersion = undoRoll.version();
+        if (oldVersion.isEmpty()) {
+            return refuseUnknownRelease();
         }
-        ReleaseLine to = version.get().line();
-        Optional<ReleaseFacts> old = table.release(to);
-        if (old.isEmpty()) {
-            return new Rollback.Refused(List.of("Quorate has no data for Kafka " + to + "."));
+        ReleaseLine oldLine = oldVersion.get().line();
+        Optional<ReleaseFacts> oldRelease = table.release(oldLine);
+        if (oldRelease.isEmpty()) {
+            return new Rollback.Refused(List.of("Quorate has no data for Kafka " + oldLine + "."));
         }
-        List<String> reasons = new ArrayList<>();
-        if (from.line().isAtLeast(DIRECTORY_IDS) && NO_DIRECTORY_IDS.isAtLeast(to) && maxLogDirs > 1) {
-            reasons.add("Since 3.7, brokers write directory ids, with which " + to
+        List<String> refusalReasons = new ArrayList<>();
+        if (runningVersion.line().isAtLeast(FIRST_LINE_WITH_DIRECTORY_IDS) && LAST_LINE_THAT_FAILS_ON_DIRECTORY_IDS.isAtLeast(oldLine) && maxLogDirs > 1) {
+            refusalReasons.add("Since 3.7, brokers write directory ids, with which " + oldLine
                     + " does not start on multiple log directories (KAFKA-18442).");
         }
-        List<RollbackStep> steps = lowered(finalized, old.get(), reasons);
-        if (!reasons.isEmpty()) {
-            return new Rollback.Refused(reasons);
+        List<RollbackStep> steps = planFeatureDowngrades(finalized, oldRelease.get(), refusalReasons);
+        if (!refusalReasons.isEmpty()) {
+            return new Rollback.Refused(refusalReasons);
         }
         if (!steps.isEmpty()) {
             steps.add(new RollbackStep.AwaitSnapshots());
         }
-        steps.add(new RollbackStep.RollBack(binaries));
+        steps.add(new RollbackStep.RollBack(undoRoll));
         return new Rollback.Possible(steps);
     }
 
-    private List<RollbackStep> lowered(Map<String, Integer> finalized, ReleaseFacts old, List<String> reasons) {
+    /**
+     * Returns the steps that lower each feature to the highest level that the old release supports. For a feature that cannot be lowered
+     * that far, adds a reason to {@code refusalReasons} instead.
+     */
+    private List<RollbackStep> planFeatureDowngrades(Map<String, Integer> finalized, ReleaseFacts oldRelease, List<String> refusalReasons) {
         List<RollbackStep> steps = new ArrayList<>();
         int metadataVersion = finalized.getOrDefault(ReleaseTable.METADATA_VERSION, 0);
-        int known = old.maxMetadataVersion().orElse(0);
-        // What depends on metadata.version goes first; it goes last.
+        int maxOldMetadataVersion = oldRelease.maxMetadataVersion().orElse(0);
+        // Other features depend on metadata.version, so they are lowered first, and metadata.version last.
         new TreeMap<>(finalized).forEach((feature, level) -> {
-            int max = old.maxLevel(feature);
-            if (feature.equals(ReleaseTable.METADATA_VERSION) || level <= max) {
+            int maxOldLevel = oldRelease.maxLevel(feature);
+            if (feature.equals(ReleaseTable.METADATA_VERSION) || level <= maxOldLevel) {
                 return;
             }
             if (feature.equals(ReleaseTable.KRAFT_VERSION)) {
-                reasons.add("kraft.version " + level + " cannot be lowered, and " + old.line() + " supports up to "
-                        + max + ".");
+                refusalReasons.add("kraft.version " + level + " cannot be lowered, and " + oldRelease.line() + " supports up to "
+                        + maxOldLevel + ".");
             } else {
-                steps.add(new RollbackStep.LowerFeature(feature, level, max));
+                steps.add(new RollbackStep.LowerFeature(feature, level, maxOldLevel));
             }
         });
-        if (metadataVersion > known) {
-            if (table.canLowerMetadataVersion(metadataVersion, known)) {
-                steps.add(new RollbackStep.LowerFeature(ReleaseTable.METADATA_VERSION, metadataVersion, known));
+        if (metadataVersion > maxOldMetadataVersion) {
+            if (table.canLowerMetadataVersion(metadataVersion, maxOldMetadataVersion)) {
+                steps.add(new RollbackStep.LowerFeature(ReleaseTable.METADATA_VERSION, metadataVersion, maxOldMetadataVersion));
             } else if (new FinalizationRules(table)
-                    .formatChanges(known, metadataVersion)
+                    .formatChanges(maxOldMetadataVersion, metadataVersion)
                     .isEmpty()) {
-                reasons.add("Quorate has no data on whether metadata.version " + metadataVersion + " can be lowered to "
-                        + known + ", which " + old.line() + " needs.");
+                // No level in between is known to change the format, so the table lacks one of them.
+                refusalReasons.add("Quorate has no data on whether metadata.version " + metadataVersion + " can be lowered to "
+                        + maxOldMetadataVersion + ", which " + oldRelease.line() + " needs.");
             } else {
-                reasons.add("metadata.version " + metadataVersion + " uses a metadata format that " + old.line()
-                        + " cannot read (it supports up to " + known
+                refusalReasons.add("metadata.version " + metadataVersion + " uses a metadata format that " + oldRelease.line()
+                        + " cannot read (it supports up to " + maxOldMetadataVersion
                         + "), and the controllers refuse to lower it that far.");
             }
         }
         return steps;
     }
 
-    /** The way back in the ZooKeeper era, before the pin is removed. */
-    static Rollback pinned(Roll binaries) {
-        return binaries.version().isEmpty()
-                ? noVersion()
-                : new Rollback.Possible(List.of(new RollbackStep.RollBack(binaries)));
+    /**
+     * The rollback of a ZooKeeper cluster whose brokers still use the old inter-broker protocol: reinstalling the old release is enough.
+     */
+    static Rollback pinned(Roll undoRoll) {
+        return undoRoll.version().isEmpty()
+                ? refuseUnknownRelease()
+                : new Rollback.Possible(List.of(new RollbackStep.RollBack(undoRoll)));
     }
 
+    /** Refuses the rollback of a ZooKeeper cluster after the pin of {@code inter.broker.protocol.version} was removed. */
     static Rollback unpinned() {
         return new Rollback.Refused(List.of("Once a broker has started without"
                 + " inter.broker.protocol.version, it uses the new protocol. Brokers on the"
                 + " previous release do not support it: they start but never join an ISR."));
     }
 
-    private static Rollback noVersion() {
+    private static Rollback refuseUnknownRelease() {
         return new Rollback.Refused(
                 List.of("The exact release that the nodes ran is unknown, so it cannot be reinstalled. Set"
                         + " it with UpgradeRequest.Builder.source, or have the lifecycle report it."));

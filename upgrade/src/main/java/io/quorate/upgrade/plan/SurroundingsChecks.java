@@ -19,13 +19,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The checks of what is around Kafka: Java, disks, clients, groups, the time of day. */
+/**
+ * The preflight checks of what surrounds Kafka: the hosts' Java ({@code JAVA}), disks ({@code DISK}), consumer groups and transactions
+ * ({@code GROUPS}), old clients ({@code CLIENTS}), the present load ({@code TRAFFIC}), and what cannot be verified ({@code ASSUMPTIONS}).
+ * It also warns, under {@code NODES}, of claims that would hold up the run.
+ *
+ * <p>{@link Preflight} runs them for every plan. Without them, a run could stop a node that cannot start the target release with its Java,
+ * or move to a release that rejects clients which are still in use.
+ */
 final class SurroundingsChecks {
-    private static final ReleaseLine FOUR = new ReleaseLine(4, 0);
-    private static final ReleaseLine NEWER_ZOOKEEPER = new ReleaseLine(3, 6);
-    private static final ReleaseLine COUNTS_OLD_CLIENTS = new ReleaseLine(3, 7);
-    private static final double FULL = 0.05;
-    private static final double BUSIER = 1.5;
+    private static final ReleaseLine KAFKA_4 = new ReleaseLine(4, 0);
+    private static final ReleaseLine FIRST_LINE_THAT_NEEDS_ZOOKEEPER_3_5 = new ReleaseLine(3, 6);
+    private static final ReleaseLine FIRST_LINE_THAT_COUNTS_OLD_CLIENTS = new ReleaseLine(3, 7);
+    /** A log dir is reported as nearly full if less than this fraction of its space is free. */
+    private static final double MIN_FREE_FRACTION = 0.05;
+    /** Traffic is reported as unusually high if the recent produce rate exceeds the earlier one by more than this factor. */
+    private static final double HIGH_TRAFFIC_FACTOR = 1.5;
 
     private final UpgradeSurvey survey;
     private final Optional<KafkaVersion> target;
@@ -37,72 +46,80 @@ final class SurroundingsChecks {
 
     void check(Findings findings, ReleaseTable table) {
         target.flatMap(to -> NewerRelease.plannedLike(table, to))
-                .ifPresent(facts -> java(findings, facts.line(), facts.java()));
-        disk(findings);
-        groups(findings);
-        if (crosses(FOUR)) {
-            clients(findings);
+                .ifPresent(facts -> checkJava(findings, facts.line(), facts.java()));
+        checkDisks(findings);
+        checkGroups(findings);
+        if (upgradeCrosses(KAFKA_4)) {
+            checkOldClients(findings);
         }
-        traffic(findings);
-        assumptions(findings);
+        checkTraffic(findings);
+        addAssumptions(findings);
         ClaimWarning.of(survey.state(), claim -> true, "The run stops no node")
                 .ifPresent(text -> findings.warning(PreflightCheck.NODES, List.of(text), ""));
     }
 
-    private void java(Findings findings, ReleaseLine to, int needed) {
-        List<String> old = new ArrayList<>();
-        List<String> unseen = new ArrayList<>();
+    /**
+     * The {@code JAVA} check. A node that would start with too old a Java makes the plan impossible. An unknown Java version is a warning,
+     * but only if the target needs Java 17 or later and some node is not known to run Kafka 4.0 or later already.
+     */
+    private void checkJava(Findings findings, ReleaseLine targetLine, int requiredJava) {
+        List<String> tooOld = new ArrayList<>();
+        List<String> unknown = new ArrayList<>();
         for (int node : new TreeMap<>(survey.versions()).keySet()) {
             HostFacts host = survey.hosts().get(node);
-            Optional<Integer> java =
+            Optional<Integer> javaVersion =
                     host == null ? Optional.empty() : host.java().value();
-            if (java.isEmpty()) {
-                unseen.add("the Java version of node " + node + " is unknown");
-            } else if (java.get() < needed && host != null && !host.java().isComplete()) {
-                unseen.add("node " + node + " runs Java " + java.get() + ", and the Java of its next start is unknown");
-            } else if (java.get() < needed) {
-                old.add("node " + node + " starts with Java " + java.get());
+            if (javaVersion.isEmpty()) {
+                unknown.add("the Java version of node " + node + " is unknown");
+            } else if (javaVersion.get() < requiredJava && host != null && !host.java().isComplete()) {
+                unknown.add("node " + node + " runs Java " + javaVersion.get() + ", and the Java of its next start is unknown");
+            } else if (javaVersion.get() < requiredJava) {
+                tooOld.add("node " + node + " starts with Java " + javaVersion.get());
             }
         }
-        boolean runsAlready = survey.versions().values().stream()
+        boolean allNodesRunKafka4OrLater = survey.versions().values().stream()
                 .allMatch(version ->
-                        version.line().map(line -> line.isAtLeast(FOUR)).orElse(false));
-        if (!old.isEmpty()) {
-            findings.impossible(PreflightCheck.JAVA, old, to + " needs Java " + needed + ". Install it first.");
-        } else if (unseen.isEmpty() || runsAlready || needed < 17) {
-            findings.passed(PreflightCheck.JAVA, to + " needs Java " + needed);
+                        version.line().map(line -> line.isAtLeast(KAFKA_4)).orElse(false));
+        if (!tooOld.isEmpty()) {
+            findings.impossible(PreflightCheck.JAVA, tooOld, targetLine + " needs Java " + requiredJava + ". Install it first.");
+        } else if (unknown.isEmpty() || allNodesRunKafka4OrLater || requiredJava < 17) {
+            findings.passed(PreflightCheck.JAVA, targetLine + " needs Java " + requiredJava);
         } else {
-            findings.warning(PreflightCheck.JAVA, unseen, "Make sure that Java is version " + needed + " or newer.");
+            findings.warning(PreflightCheck.JAVA, unknown, "Make sure that Java is version " + requiredJava + " or newer.");
         }
     }
 
-    private void disk(Findings findings) {
-        List<String> broken = new ArrayList<>();
-        List<String> full = new ArrayList<>(Findings.unseen(survey.state().logDirs()));
+    private void checkDisks(Findings findings) {
+        List<String> failedDirs = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(Findings.unseen(survey.state().logDirs()));
         new TreeMap<>(survey.state().logDirs().orElse(Map.of())).forEach((node, dirs) -> {
             for (LogDir dir : dirs) {
-                dir.problem().ifPresent(problem -> broken.add("broker " + node + ", " + dir.path() + ": " + problem));
+                dir.problem().ifPresent(problem -> failedDirs.add("broker " + node + ", " + dir.path() + ": " + problem));
                 dir.space()
-                        .filter(space -> space.usableBytes() < space.totalBytes() * FULL)
-                        .ifPresent(space -> full.add("broker " + node + ", " + dir.path() + ": "
+                        .filter(space -> space.usableBytes() < space.totalBytes() * MIN_FREE_FRACTION)
+                        .ifPresent(space -> warnings.add("broker " + node + ", " + dir.path() + ": "
                                 + Text.bytes(space.usableBytes()) + " of " + Text.bytes(space.totalBytes()) + " free"));
             }
         });
-        if (broken.isEmpty()) {
+        if (failedDirs.isEmpty()) {
             findings.warningIfAny(
                     PreflightCheck.DISK,
-                    full,
+                    warnings,
                     "A broker shuts down if its disk fills up while it catches up. Free up space first.");
         } else {
-            findings.failed(PreflightCheck.DISK, broken, DiskRemedies.FAILED);
+            findings.failed(PreflightCheck.DISK, failedDirs, DiskRemedies.FAILED);
         }
     }
 
-    private void groups(Findings findings) {
-        List<String> saw = new ArrayList<>(Findings.unseen(survey.groups()));
-        saw.addAll(Findings.unseen(survey.hangingTransactions()));
-        saw.addAll(survey.hangingTransactions().orElse(List.of()));
-        if (saw.isEmpty()) {
+    /**
+     * The {@code GROUPS} check, which never blocks the plan. It warns of hanging transactions and of unexpected gaps. An expected gap is
+     * only a note.
+     */
+    private void checkGroups(Findings findings) {
+        List<String> observations = new ArrayList<>(Findings.unseen(survey.groups()));
+        observations.addAll(Findings.unseen(survey.hangingTransactions()));
+        observations.addAll(survey.hangingTransactions().orElse(List.of()));
+        if (observations.isEmpty()) {
             findings.passed(
                     PreflightCheck.GROUPS,
                     Text.count(survey.groups().orElse(java.util.Set.of()).size(), "consumer group")
@@ -113,52 +130,61 @@ final class SurroundingsChecks {
         if (!survey.groups().isComplete()) {
             remedies.add("Offsets of groups that cannot be read are not verified.");
         }
-        boolean hangs = !survey.hangingTransactions().orElse(List.of()).isEmpty();
-        if (hangs) {
+        boolean hasHangingTransactions = !survey.hangingTransactions().orElse(List.of()).isEmpty();
+        if (hasHangingTransactions) {
             remedies.add("Abort hanging transactions with Quorate.transactionChanges().");
         } else if (!survey.hangingTransactions().isComplete()) {
             remedies.add("From Kafka 3.0 on, Quorate.transactions() can check open transactions.");
         }
-        if (hangs || hasUnexpectedGroupGap()) {
-            findings.warning(PreflightCheck.GROUPS, saw, String.join(" ", remedies));
+        if (hasHangingTransactions || hasUnexpectedGroupGap()) {
+            findings.warning(PreflightCheck.GROUPS, observations, String.join(" ", remedies));
         } else {
-            findings.note(PreflightCheck.GROUPS, saw, String.join(" ", remedies));
+            findings.note(PreflightCheck.GROUPS, observations, String.join(" ", remedies));
         }
     }
 
-    /** Nobody can read what the release does not report, and a restart needs no ACL on groups. */
+    /**
+     * Whether groups or transactions could not be read for a reason that deserves a warning. Two gaps are expected: the release does not
+     * report the data, or a plain restart is denied access, since a restart needs no ACL on groups.
+     */
     private boolean hasUnexpectedGroupGap() {
         return Stream.concat(survey.groups().gaps().stream(), survey.hangingTransactions().gaps().stream())
                 .anyMatch(
                         gap -> gap.kind() == Gap.Kind.DENIED ? target.isPresent() : gap.kind() != Gap.Kind.UNSUPPORTED);
     }
 
-    /** Whether the upgrade takes a node from an older or unknown release to this line or beyond. */
-    private boolean crosses(ReleaseLine first) {
-        return target.filter(to -> to.line().isAtLeast(first)).isPresent()
+    /** Whether the upgrade takes a node from an older or unknown release to the given minor release or a later one. */
+    private boolean upgradeCrosses(ReleaseLine boundary) {
+        return target.filter(to -> to.line().isAtLeast(boundary)).isPresent()
                 && survey.versions().values().stream()
                         .map(DetectedVersion::line)
-                        .anyMatch(line -> line.isEmpty() || !line.get().isAtLeast(first));
+                        .anyMatch(line -> line.isEmpty() || !line.get().isAtLeast(boundary));
     }
 
-    private void clients(Findings findings) {
-        List<String> old = new ArrayList<>();
-        List<String> unseen = new ArrayList<>();
+    /**
+     * The {@code CLIENTS} check, for an upgrade from below 4.0 to 4.0 or later. It fails if a node has received requests that 4.0 does not
+     * support, and warns of nodes for which that is unknown. It uses a node's list of old clients if there is one, and otherwise its count
+     * of deprecated requests.
+     */
+    private void checkOldClients(Findings findings) {
+        List<String> oldClients = new ArrayList<>();
+        List<String> unknown = new ArrayList<>();
         for (int node : new TreeMap<>(survey.versions()).keySet()) {
             Optional<List<String>> clients =
                     Optional.ofNullable(survey.oldClients().get(node)).flatMap(Observed::value);
             HostFacts host = survey.hosts().get(node);
-            Optional<Double> requests =
+            Optional<Double> deprecatedRequests =
                     host == null ? Optional.empty() : host.deprecatedRequests().value();
-            if (clients.isPresent() && clients.get().isEmpty() && !counts(node)) {
-                unseen.add("node " + node + " does not count clients older than 2.1: only 3.7 and newer do");
+            if (clients.isPresent() && clients.get().isEmpty() && !countsOldClients(node)) {
+                // An empty list proves nothing if the release does not record old clients.
+                unknown.add("node " + node + " does not count clients older than 2.1: only 3.7 and newer do");
             } else if (clients.isPresent()) {
-                clients.get().forEach(client -> old.add("node " + node + ": " + client));
-            } else if (requests.isEmpty()) {
-                unseen.add("node " + node + " does not report whether it has clients older than 2.1");
-            } else if (requests.get() > 0) {
-                old.add("node " + node + " received "
-                        + Text.count(requests.get().longValue(), "deprecated request") + " since it started");
+                clients.get().forEach(client -> oldClients.add("node " + node + ": " + client));
+            } else if (deprecatedRequests.isEmpty()) {
+                unknown.add("node " + node + " does not report whether it has clients older than 2.1");
+            } else if (deprecatedRequests.get() > 0) {
+                oldClients.add("node " + node + " received "
+                        + Text.count(deprecatedRequests.get().longValue(), "deprecated request") + " since it started");
             }
         }
         String remedy = "Kafka 4.0 does not support clients older than 2.1 (KIP-896): upgrade them"
@@ -166,27 +192,27 @@ final class SurroundingsChecks {
                 + " kafka.request.logger to INFO: since 3.9.1 it logs only requests from such"
                 + " clients. Older brokers need DEBUG, which logs every request. The metric"
                 + " kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,* counts them.";
-        if (old.isEmpty()) {
-            findings.warningIfAny(PreflightCheck.CLIENTS, unseen, remedy);
+        if (oldClients.isEmpty()) {
+            findings.warningIfAny(PreflightCheck.CLIENTS, unknown, remedy);
         } else {
-            findings.failed(PreflightCheck.CLIENTS, old, remedy);
+            findings.failed(PreflightCheck.CLIENTS, oldClients, remedy);
         }
     }
 
-    private boolean counts(int node) {
+    private boolean countsOldClients(int node) {
         return Optional.ofNullable(survey.versions().get(node))
                 .flatMap(DetectedVersion::line)
-                .filter(line -> line.isAtLeast(COUNTS_OLD_CLIENTS))
+                .filter(line -> line.isAtLeast(FIRST_LINE_THAT_COUNTS_OLD_CLIENTS))
                 .isPresent();
     }
 
-    private void traffic(Findings findings) {
-        Observed<Traffic> section = survey.traffic();
-        List<String> saw = new ArrayList<>(Findings.unseen(section));
-        section.value()
+    private void checkTraffic(Findings findings) {
+        Observed<Traffic> observedTraffic = survey.traffic();
+        List<String> observations = new ArrayList<>(Findings.unseen(observedTraffic));
+        observedTraffic.value()
                 .filter(traffic -> traffic.recordsPerSecondNow() >= 1)
-                .filter(traffic -> traffic.recordsPerSecondNow() > BUSIER * traffic.recordsPerSecondBefore())
-                .ifPresent(traffic -> saw.add(String.format(
+                .filter(traffic -> traffic.recordsPerSecondNow() > HIGH_TRAFFIC_FACTOR * traffic.recordsPerSecondBefore())
+                .ifPresent(traffic -> observations.add(String.format(
                         java.util.Locale.ROOT,
                         "%.0f records/s over the last %d min, %.0f records/s over the %d min before",
                         traffic.recordsPerSecondNow(),
@@ -194,28 +220,31 @@ final class SurroundingsChecks {
                         traffic.recordsPerSecondBefore(),
                         traffic.before().toMinutes())));
         findings.warningIfAny(
-                PreflightCheck.TRAFFIC, saw, "Traffic may be higher than usual; consider a quieter time.");
+                PreflightCheck.TRAFFIC, observations, "Traffic may be higher than usual; consider a quieter time.");
     }
 
-    private void assumptions(Findings findings) {
-        List<String> saw = new ArrayList<>();
-        saw.add("producers with acks=1 or acks=0 may lose records whenever"
+    /**
+     * Lists what the operator must verify. That is a warning if the upgrade brings a new requirement (ZooKeeper, Log4j), otherwise a note.
+     */
+    private void addAssumptions(Findings findings) {
+        List<String> observations = new ArrayList<>();
+        observations.add("producers with acks=1 or acks=0 may lose records whenever"
                 + " a leader stops, and Quorate cannot detect them");
-        saw.add("make sure that clients list more than one broker in bootstrap.servers");
-        boolean needsNewerZooKeeper = survey.era() == Era.ZOOKEEPER && crosses(NEWER_ZOOKEEPER);
+        observations.add("make sure that clients list more than one broker in bootstrap.servers");
+        boolean needsNewerZooKeeper = survey.era() == Era.ZOOKEEPER && upgradeCrosses(FIRST_LINE_THAT_NEEDS_ZOOKEEPER_3_5);
         if (needsNewerZooKeeper) {
-            saw.add("the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)");
+            observations.add("the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)");
         }
-        if (crosses(FOUR)) {
-            saw.add("you do not rely on a custom log4j.properties (see"
+        if (upgradeCrosses(KAFKA_4)) {
+            observations.add("you do not rely on a custom log4j.properties (see"
                     + " KAFKA_LOG4J_OPTS): 4.0 and newer use Log4j 2, which supports such"
                     + " files only partly. Convert it, or use config/log4j2.yaml");
         }
         String remedy = "Only records acknowledged with acks=all are guaranteed to survive.";
-        if (needsNewerZooKeeper || crosses(FOUR)) {
-            findings.warning(PreflightCheck.ASSUMPTIONS, saw, remedy);
+        if (needsNewerZooKeeper || upgradeCrosses(KAFKA_4)) {
+            findings.warning(PreflightCheck.ASSUMPTIONS, observations, remedy);
         } else {
-            findings.note(PreflightCheck.ASSUMPTIONS, saw, remedy);
+            findings.note(PreflightCheck.ASSUMPTIONS, observations, remedy);
         }
     }
 }
